@@ -53,7 +53,7 @@
     <aliyun-core.version>4.7.10</aliyun-core.version>
     <aliyun-ecs.version>5.11.7</aliyun-ecs.version>
     <aliyun-tea-ecs.version>5.3.0</aliyun-tea-ecs.version>
-    <aliyun-tea-kms.version>1.2.3</aliyun-tea-kms.version>
+    <aliyun-tea-kms.version>2.3.2</aliyun-tea-kms.version>
     <aliyun-tea-openapi.version>0.3.20</aliyun-tea-openapi.version>
     <aliyun-tea-util.version>0.2.28</aliyun-tea-util.version>
     <aliyun-tea.version>1.4.3</aliyun-tea.version>

@@ -44,10 +44,8 @@
       <property name="id" value="missingJavadocType"/>
       <property name="scope" value="protected"/>
     </module>
-    <module name="JavadocStyle">
+    <module name="SummaryJavadoc">
       <property name="id" value="javadocSentence"/>
-      <property name="scope" value="protected"/>
-      <property name="checkHtml" value="false"/>
     </module>
     <module name="IllegalCatch">
       <property name="illegalClassNames" value="Exception,RuntimeException,Throwable,Error,java.lang.Exception,java.lang.RuntimeException,java.lang.Throwable,java.lang.Error"/>

@@ -8,6 +8,9 @@ runs:
   using: composite
   steps:
     - uses: ./.github/actions/java
+    - uses: actions/setup-node@48b55a011bda9f5d6aeb4c2d9c7362e8dae4041e # v6.4.0
+      with:
+        node-version: 26
     - shell: bash
       env:
         OPTIONS: ${{ inputs.options }}

@@ -79,7 +79,7 @@ final class ClassTraining {
       Directories.delete(directory);
     }
     TextSigner signer = new TextSigner(List.of(new byte[1]));
-    var unused = TextVerifier.of(signer.verifier().encoded()).verifies("", "", signer.sign("", ""));
+    var _ = TextVerifier.of(signer.verifier().encoded()).verifies("", "", signer.sign("", ""));
     AeadEngine.best().create(new byte[AeadCipher.KEY_LENGTH]).close();
     for (String jar : System.getProperty("java.class.path").split(File.pathSeparator, -1)) {
       if (jar.matches(".*sealift-[^/]*\\.jar")) {

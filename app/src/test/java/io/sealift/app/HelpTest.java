@@ -213,11 +213,10 @@ class HelpTest {
 
   private static void requireNames(CommandLine line) {
     line.getSubcommands()
-        .forEach(
-            (name, sub) -> {
-              assertThat(sub.getCommandSpec().names()).contains(name);
-              requireNames(sub);
-            });
+        .forEach((name, sub) -> {
+          assertThat(sub.getCommandSpec().names()).contains(name);
+          requireNames(sub);
+        });
   }
 
   private static void collectLeaves(CommandLine line, List<CommandLine> leaves) {

@@ -35,6 +35,8 @@ class LauncherTest {
     Files.copy(
         REPOSITORY.resolve(shared).resolve("launch.sh"),
         directory.resolve(shared).resolve("launch.sh"));
+    Files.createDirectory(directory.resolve("build"));
+    Files.copy(REPOSITORY.resolve("build/maven"), directory.resolve("build/maven"));
     Files.createFile(library.resolve(".built"));
     Files.createDirectory(directory.resolve("bin"));
     program(
@@ -97,7 +99,7 @@ class LauncherTest {
     Files.delete(library.resolve(".built"));
     Path old = Files.createFile(library.resolve("kafka-clients-4.3.1.jar"));
     program("javac", "");
-    program("mvn", "mkdir -p app/target/lib");
+    maven("3.10.0", "mkdir -p app/target/lib");
 
     printed("C.UTF-8", "exec bash \"$0\" image list");
 
@@ -117,7 +119,7 @@ class LauncherTest {
     }
     Files.setLastModifiedTime(directory.resolve("app/target/lib/.built"), FileTime.from(built));
     program("javac", "");
-    program("mvn", "touch was-built; mkdir -p app/target/lib");
+    maven("3.10.0", "touch was-built; mkdir -p app/target/lib");
 
     printed("C.UTF-8", "exec bash \"$0\" image list");
 
@@ -162,6 +164,39 @@ class LauncherTest {
 
     assertThat(printed("C.UTF-8", "! bash \"$0\" test 2>&1"))
         .contains("jre/bin/javac is not installed", "openjdk-25-jdk-headless");
+  }
+
+  @Test
+  void anOldJavaIsRefusedBeforeTheBuild() throws Exception {
+    Files.writeString(directory.resolve("release"), "JAVA_VERSION=\"21.0.9\"");
+
+    assertThat(printed("C.UTF-8", "! bash \"$0\" demo 2>&1"))
+        .startsWith("sealift: Java 21 is too old: install JDK 25")
+        .hasLineCount(1);
+  }
+
+  @Test
+  void anOldMavenOnlyDownloadsTheOneThatBuilds() throws Exception {
+    Files.delete(directory.resolve("app/target/lib/.built"));
+    program("javac", "");
+    program("new-mvn", "touch was-built; mkdir -p app/target/lib");
+    maven(
+        "3.9.9",
+        """
+        name=apache-maven-$(echo "$*" | sed 's/.*apache-maven:\\([0-9.]*\\):.*/\\1/')
+        install -D "$(command -v new-mvn)" $name/bin/mvn && tar -czf maven.tar.gz $name && rm -r $name
+        """);
+
+    String printed = printed("C.UTF-8", "XDG_CACHE_HOME=${0%/*}/cache bash \"$0\" image list 2>&1");
+
+    assertThat(printed).contains("the installed Maven 3.9.9 is too old");
+    assertThat(directory.resolve("was-built")).exists();
+  }
+
+  private void maven(String version, String script) throws Exception {
+    program(
+        "mvn",
+        "case $* in *--version) echo Apache Maven %s; exit ;; esac\n%s".formatted(version, script));
   }
 
   private void program(String name, String script) throws Exception {

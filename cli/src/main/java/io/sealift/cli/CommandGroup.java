@@ -44,25 +44,24 @@ public final class CommandGroup {
     boolean namesSubcommand = !arguments.isEmpty() && commands.containsKey(arguments.get(0));
     List<String> remainingArguments =
         namesSubcommand ? arguments.subList(1, arguments.size()) : List.of();
-    commands.forEach(
-        (command, entry) -> {
-          if (!namesSubcommand || command.equals(arguments.get(0))) {
-            Object created = entry.factory().get();
-            CommandLine subcommand =
-                created instanceof CommandGroup inner
-                    ? inner.build(remainingArguments)
-                    : created instanceof CommandLine commandLine
-                        ? commandLine
-                        : new CommandLine(created);
-            if (!entry.description().isEmpty()) {
-              subcommand
-                  .getCommandSpec()
-                  .usageMessage()
-                  .description(entry.description().toArray(String[]::new));
-            }
-            group.addSubcommand(command, subcommand);
-          }
-        });
+    commands.forEach((command, entry) -> {
+      if (!namesSubcommand || command.equals(arguments.get(0))) {
+        Object created = entry.factory().get();
+        CommandLine subcommand =
+            created instanceof CommandGroup inner
+                ? inner.build(remainingArguments)
+                : created instanceof CommandLine commandLine
+                    ? commandLine
+                    : new CommandLine(created);
+        if (!entry.description().isEmpty()) {
+          subcommand
+              .getCommandSpec()
+              .usageMessage()
+              .description(entry.description().toArray(String[]::new));
+        }
+        group.addSubcommand(command, subcommand);
+      }
+    });
     return group;
   }
 }

@@ -146,11 +146,10 @@ public final class CommandTree {
     Path tempDirectory = Path.of(System.getProperty("java.io.tmpdir"));
     NativeTempDirectoryCheck strategy =
         new NativeTempDirectoryCheck(tempDirectory, new StdoutWriteErrorCheck());
-    root.setExecutionStrategy(
-        parsed ->
-            CommandErrorHandler.refusesSecret(root, parsed.originalArgs())
-                ? ExitCode.USAGE.value()
-                : strategy.execute(parsed));
+    root.setExecutionStrategy(parsed ->
+        CommandErrorHandler.refusesSecret(root, parsed.originalArgs())
+            ? ExitCode.USAGE.value()
+            : strategy.execute(parsed));
     return root;
   }
 

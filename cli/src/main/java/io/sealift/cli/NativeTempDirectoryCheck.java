@@ -42,12 +42,11 @@ public record NativeTempDirectoryCheck(Path directory, CommandLine.IExecutionStr
   @Override
   public int execute(CommandLine.ParseResult parsed) {
     List<CommandLine> commands = parsed.asCommandLineList();
-    CommandLine command = commands.get(commands.size() - 1);
+    CommandLine command = commands.getLast();
     boolean isHelpRequested =
         commands.stream()
-            .anyMatch(
-                commandLine ->
-                    commandLine.isUsageHelpRequested() || commandLine.isVersionHelpRequested());
+            .anyMatch(commandLine ->
+                commandLine.isUsageHelpRequested() || commandLine.isVersionHelpRequested());
     if (isHelpRequested
         || command.getParseResult().hasMatchedOption("--stop")
         || commands.stream()

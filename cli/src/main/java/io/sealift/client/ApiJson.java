@@ -111,9 +111,8 @@ public final class ApiJson {
       List<T> rows = new ArrayList<>();
       for (JsonNode row : array) {
         ObjectNode lowerCaseRow = NODES.objectNode();
-        row.forEachEntry(
-            (name, value) ->
-                lowerCaseRow.set(name.toLowerCase(Locale.ROOT).replace(" ", ""), value));
+        row.forEachEntry((name, value) ->
+            lowerCaseRow.set(name.toLowerCase(Locale.ROOT).replace(" ", ""), value));
         rows.add(type.cast(decode(lowerCaseRow, type, "a row")));
       }
       return rows;

@@ -40,10 +40,9 @@ public record BackupDownloader(
     RecoveryKeys keys =
         listing
             .recoveryKeys()
-            .orElseThrow(
-                () ->
-                    CommandFailure.refused("the cluster has no recovery key, and so no backups")
-                        .with(Remedy.of("to create one", "backup new-key")));
+            .orElseThrow(() ->
+                CommandFailure.refused("the cluster has no recovery key, and so no backups")
+                    .with(Remedy.of("to create one", "backup new-key")));
     return new BackupDownloader(client, key, keys, listing.files());
   }
 

@@ -16,7 +16,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
-import javax.net.ssl.SSLContext;
 
 /**
  * The address of a cluster and the access key that signs its requests. {@link ClusterFinder} finds
@@ -197,7 +196,7 @@ public record ClientSettings(
       return Optional.empty();
     }
     try {
-      SSLContext unused = TrustedAuthorities.context(Path.of(file));
+      var _ = TrustedAuthorities.context(Path.of(file));
       return Optional.of(Path.of(file));
     } catch (IOException e) {
       throw CommandFailure.usage("%s: %s".formatted(name, e.getMessage()), e);

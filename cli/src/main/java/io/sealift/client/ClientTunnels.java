@@ -62,7 +62,7 @@ public record ClientTunnels(
   /** Returns a client that opens tunnels with the login's access key. */
   public TunnelClient client() {
     return CLIENTS.computeIfAbsent(
-        this, unused -> TunnelClient.of(api, authorities, proxies, TunnelCredentials.of(key)));
+        this, _ -> TunnelClient.of(api, authorities, proxies, TunnelCredentials.of(key)));
   }
 
   /** Returns the route to the API, if {@link #trySwitchToTunnel} has chosen the tunnel. */
@@ -95,7 +95,7 @@ public record ClientTunnels(
     }
     TunnelClient anonymous = TunnelClient.of(api, authorities, proxies, TunnelCredentials.NONE);
     try {
-      var unused = anonymous.check(TunnelTarget.API);
+      var _ = anonymous.check(TunnelTarget.API);
     } catch (TunnelException e) {
       if (TlsErrorClassifier.isUntrusted(e.getCause())) {
         return false;

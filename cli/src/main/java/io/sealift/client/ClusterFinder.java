@@ -211,10 +211,8 @@ public final class ClusterFinder {
     return Stream.of(ClientSettings.LOGIN, ClientSettings.DIRECTORY, ClientSettings.ENDPOINT)
         .filter(name -> !environment.getOrDefault(name, "").isBlank())
         .findFirst()
-        .map(
-            source ->
-                "Here, commands still use %s, unless you add --context %s."
-                    .formatted(source, context));
+        .map(source ->
+            "Here, commands still use %s, unless you add --context %s.".formatted(source, context));
   }
 
   private Variables defaultVariables() throws CommandFailure, InterruptedException {

@@ -57,7 +57,7 @@ final class OutageTracker {
       double loadAverage =
           Double.parseDouble(Files.readString(Path.of("/proc/loadavg")).split(" ", 2)[0]);
       long loadPerCpu = Math.round(loadAverage / Runtime.getRuntime().availableProcessors());
-      return Math.max(1, Math.min(MAX_LOAD, loadPerCpu));
+      return Math.clamp(loadPerCpu, 1, MAX_LOAD);
     } catch (IOException | NumberFormatException e) {
       return 1;
     }

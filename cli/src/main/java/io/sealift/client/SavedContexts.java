@@ -175,11 +175,10 @@ public final class SavedContexts {
    * @throws CommandFailure with {@code USAGE} if there is no home directory
    */
   public void save(String name, ClientSettings settings) throws IOException, CommandFailure {
-    update(
-        currentName -> {
-          contexts.put(name, settings.variables());
-          return Optional.of(name);
-        });
+    update(currentName -> {
+      contexts.put(name, settings.variables());
+      return Optional.of(name);
+    });
   }
 
   /**
@@ -189,11 +188,10 @@ public final class SavedContexts {
    */
   public void saveWithoutSwitching(String name, ClientSettings settings)
       throws IOException, CommandFailure {
-    update(
-        currentName -> {
-          contexts.put(name, settings.variables());
-          return currentName.or(() -> Optional.of(name));
-        });
+    update(currentName -> {
+      contexts.put(name, settings.variables());
+      return currentName.or(() -> Optional.of(name));
+    });
   }
 
   /**
@@ -206,14 +204,12 @@ public final class SavedContexts {
   public String saveTrial(Path directory, Map<String, String> variables)
       throws IOException, CommandFailure {
     Path absoluteDirectory = directory.toAbsolutePath().normalize();
-    update(
-        currentName -> {
-          String name =
-              findTrialContext(absoluteDirectory)
-                  .orElseGet(() -> addTrialContext(absoluteDirectory));
-          variables(name).putAll(variables);
-          return Optional.of(name);
-        });
+    update(currentName -> {
+      String name =
+          findTrialContext(absoluteDirectory).orElseGet(() -> addTrialContext(absoluteDirectory));
+      variables(name).putAll(variables);
+      return Optional.of(name);
+    });
     return findTrialContext(absoluteDirectory).orElseThrow();
   }
 
@@ -247,7 +243,7 @@ public final class SavedContexts {
    * @throws CommandFailure with {@code NOT_FOUND} for an unknown context
    */
   public void use(String name) throws IOException, CommandFailure {
-    Map<String, String> unused = variables(name);
+    var _ = variables(name);
     update(currentName -> Optional.of(name));
   }
 
@@ -257,12 +253,11 @@ public final class SavedContexts {
    * @throws CommandFailure with {@code NOT_FOUND} for an unknown context
    */
   public void delete(String name) throws IOException, CommandFailure {
-    Map<String, String> unused = variables(name);
-    update(
-        currentName -> {
-          contexts.remove(name);
-          return currentName.filter(selected -> !selected.equals(name));
-        });
+    var _ = variables(name);
+    update(currentName -> {
+      contexts.remove(name);
+      return currentName.filter(selected -> !selected.equals(name));
+    });
   }
 
   /** Changes {@link #contexts}, and returns the new current context. */

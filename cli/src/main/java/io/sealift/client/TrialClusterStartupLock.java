@@ -3,7 +3,6 @@ package io.sealift.client;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
-import java.nio.channels.FileLock;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -53,7 +52,7 @@ public final class TrialClusterStartupLock implements Closeable {
     synchronized (HELD_LOCKS) {
       try {
         channel = FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
-        FileLock unused = channel.lock(position, 1, false);
+        var _ = channel.lock(position, 1, false);
         lockedPath = file.toRealPath();
         HELD_LOCKS.put(lockedPath, position);
       } catch (IOException e) {

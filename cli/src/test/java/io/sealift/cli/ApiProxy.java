@@ -183,12 +183,11 @@ public final class ApiProxy implements AutoCloseable {
     text.append(" HTTP/1.1\r\nConnection: close\r\n");
     exchange
         .getRequestHeaders()
-        .forEach(
-            (name, values) -> {
-              if (!name.equals("Connection")) {
-                text.append(name).append(": ").append(values.get(0)).append("\r\n");
-              }
-            });
+        .forEach((name, values) -> {
+          if (!name.equals("Connection")) {
+            text.append(name).append(": ").append(values.get(0)).append("\r\n");
+          }
+        });
     try (Socket api = new Socket(InetAddress.getLoopbackAddress(), coordinator.port())) {
       api.getOutputStream().write((text + "\r\n" + request.body()).getBytes(UTF_8));
       String[] parts = new String(api.getInputStream().readAllBytes(), UTF_8).split("\r\n\r\n", 2);

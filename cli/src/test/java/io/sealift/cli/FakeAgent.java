@@ -286,7 +286,7 @@ public final class FakeAgent implements AutoCloseable {
           channel.refuse(422, ALTERED);
           return;
         }
-        var unused =
+        var _ =
             new SegmentSender(disk, disk.hashes(segment), Optional.empty())
                 .serve(channel, announcement.transfer(), bytes -> {});
       }

@@ -102,12 +102,11 @@ class NewerCoordinatorTest extends WithTransfers {
                 "job show " + job,
                 "region list",
                 "image copy web:1 --to west --dry-run")
-            .map(
-                line ->
-                    () -> {
-                      assertAllSucceed(line);
-                      assertThat(json(line).toString()).as(line).contains(FIELD);
-                    }));
+            .map(line ->
+                () -> {
+                  assertAllSucceed(line);
+                  assertThat(json(line).toString()).as(line).contains(FIELD);
+                }));
     assertThat(run("job list").out()).containsIgnoringCase("future");
     assertThat(json("job show " + job).path("state").asText()).isEqualTo(VALUE);
   }
@@ -137,12 +136,11 @@ class NewerCoordinatorTest extends WithTransfers {
   private void assertAllSucceed(String... lines) {
     assertAll(
         Stream.of(lines)
-            .map(
-                line ->
-                    () -> {
-                      CliRun run = run(line);
-                      assertThat(run.exitCode()).as(line + ": " + run.err()).isZero();
-                    }));
+            .map(line ->
+                () -> {
+                  CliRun run = run(line);
+                  assertThat(run.exitCode()).as(line + ": " + run.err()).isZero();
+                }));
   }
 
   @Test

@@ -213,13 +213,12 @@ class OneScreenTest extends WithTransfers {
           ArrayNode all = answer.withArray("machines");
           SHOPS.stream()
               .skip(1)
-              .forEach(
-                  shop ->
-                      all.add(
-                          all.get(1)
-                              .<ObjectNode>deepCopy()
-                              .put("region", shop)
-                              .put("state", "FAILED")));
+              .forEach(shop ->
+                  all.add(
+                      all.get(1)
+                          .<ObjectNode>deepCopy()
+                          .put("region", shop)
+                          .put("state", "FAILED")));
         });
 
     assertThat(screen(1, "backup create")).contains("2 safe, 29 failed");
@@ -231,11 +230,9 @@ class OneScreenTest extends WithTransfers {
     List<DiagnosisApi.CheckJson> checks =
         Stream.concat(
                 SHOPS.stream()
-                    .flatMap(
-                        shop ->
-                            Stream.of(
-                                CheckResult.ok("name", shop),
-                                CheckResult.notChecked("port", shop))),
+                    .flatMap(shop ->
+                        Stream.of(
+                            CheckResult.ok("name", shop), CheckResult.notChecked("port", shop))),
                 Stream.of(CheckResult.failed("port", "Kafka", "open it")))
             .map(result -> DiagnosisApi.CheckJson.of(result, UntrustedText::text))
             .toList();

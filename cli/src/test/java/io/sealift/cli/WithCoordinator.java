@@ -105,7 +105,7 @@ public abstract class WithCoordinator {
   /** Returns the body of the last POST, with single quotes. */
   protected String lastBody() {
     List<JsonNode> bodies = proxy.bodies("POST .*");
-    return bodies.get(bodies.size() - 1).toString().replace('"', '\'');
+    return bodies.getLast().toString().replace('"', '\'');
   }
 
   protected static void assertEnded(CliRun run, int exitCode, String message) {

@@ -87,14 +87,13 @@ class ApiClientTest {
   @Test
   void anAnswerWithoutEndIsRefused() {
     ApiClient client =
-        clientOf(
-            exchange -> {
-              exchange.sendResponseHeaders(200, 0);
-              // Ends when the client closes the connection.
-              while (true) {
-                exchange.getResponseBody().write(new byte[1 << 20]);
-              }
-            });
+        clientOf(exchange -> {
+          exchange.sendResponseHeaders(200, 0);
+          // Ends when the client closes the connection.
+          while (true) {
+            exchange.getResponseBody().write(new byte[1 << 20]);
+          }
+        });
 
     assertThatThrownBy(() -> client.call(ImageApi.DELETE_IMAGE.of("m-1")))
         .isInstanceOf(IOException.class)
@@ -108,12 +107,11 @@ class ApiClientTest {
         StrictJson.bytes(
             ErrorJson.of(Refusal.of(RefusalReason.NONCE_USED, "x-acs-signature-nonce"), "r-1"));
     ApiClient client =
-        clientOf(
-            exchange -> {
-              exchange.sendResponseHeaders(401, refusal.length);
-              exchange.getResponseBody().write(refusal);
-              exchange.close();
-            });
+        clientOf(exchange -> {
+          exchange.sendResponseHeaders(401, refusal.length);
+          exchange.getResponseBody().write(refusal);
+          exchange.close();
+        });
 
     assertThatThrownBy(() -> client.call(JobApi.GET_JOB.of("j-1")))
         .isNotInstanceOf(RestFailure.class)
@@ -123,12 +121,11 @@ class ApiClientTest {
   @Test
   void anAnswerThatEndsAfterItsHeadIsABrokenConnection() {
     ApiClient client =
-        clientOf(
-            exchange -> {
-              exchange.sendResponseHeaders(200, 100);
-              exchange.getResponseBody().flush();
-              throw new IOException("the coordinator stops");
-            });
+        clientOf(exchange -> {
+          exchange.sendResponseHeaders(200, 100);
+          exchange.getResponseBody().flush();
+          throw new IOException("the coordinator stops");
+        });
 
     assertThatThrownBy(() -> client.call(JobApi.GET_JOB.of("j-1")))
         .isInstanceOf(IOException.class)
@@ -140,10 +137,9 @@ class ApiClientTest {
   @Test
   void aProxyWithoutACoordinatorIsNoRefusal() {
     IntStream.of(502, 503, 504)
-        .mapToObj(
-            status ->
-                CompletableFuture.runAsync(
-                    () -> assertNoCoordinatorBehind(status), task -> new Thread(task).start()))
+        .mapToObj(status ->
+            CompletableFuture.runAsync(
+                () -> assertNoCoordinatorBehind(status), task -> new Thread(task).start()))
         .toList()
         .forEach(CompletableFuture::join);
   }
@@ -221,16 +217,15 @@ class ApiClientTest {
   @Test
   void anUnreadableAnswerOfANewerServerNamesItsRelease() {
     ApiClient client =
-        clientOf(
-            exchange -> {
-              if (ReleaseHeader.CURRENT_VALUE.equals(
-                  exchange.getRequestHeaders().getFirst(ReleaseHeader.NAME))) {
-                exchange.getResponseHeaders().set(ReleaseHeader.NAME, "99.0.0");
-              }
-              exchange.sendResponseHeaders(200, 2);
-              exchange.getResponseBody().write(new byte[] {'{', '}'});
-              exchange.close();
-            });
+        clientOf(exchange -> {
+          if (ReleaseHeader.CURRENT_VALUE.equals(
+              exchange.getRequestHeaders().getFirst(ReleaseHeader.NAME))) {
+            exchange.getResponseHeaders().set(ReleaseHeader.NAME, "99.0.0");
+          }
+          exchange.sendResponseHeaders(200, 2);
+          exchange.getResponseBody().write(new byte[] {'{', '}'});
+          exchange.close();
+        });
 
     assertThatThrownBy(() -> client.call(ImageApi.LIST_IMAGES))
         .hasMessageContainingAll("needs Sealift 99.0.0", "upgrade Sealift on this machine");

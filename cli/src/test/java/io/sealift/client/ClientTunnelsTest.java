@@ -29,10 +29,8 @@ class ClientTunnelsTest {
     return new ClientTunnels(
         URI.create(url),
         Stream.of(authorities)
-            .map(
-                name ->
-                    CertificateAuthority.create(name, Instant.now(), Duration.ofDays(1))
-                        .certificate())
+            .map(name ->
+                CertificateAuthority.create(name, Instant.now(), Duration.ofDays(1)).certificate())
             .toList(),
         ProxySettings.NONE,
         new AccessKey("ak-1", "secret"));

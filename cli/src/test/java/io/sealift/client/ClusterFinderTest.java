@@ -58,10 +58,9 @@ class ClusterFinderTest {
     Path directory = trial(Map.of());
     BlockingQueue<String> notes = new LinkedBlockingQueue<>();
     FutureTask<ClusterFinder.Cluster> search =
-        new FutureTask<>(
-            () ->
-                new ClusterFinder(environment, notes::add)
-                    .find(Optional.of(directory).filter(any -> isNamed), Optional.empty()));
+        new FutureTask<>(() ->
+            new ClusterFinder(environment, notes::add)
+                .find(Optional.of(directory).filter(any -> isNamed), Optional.empty()));
 
     try (TrialClusterStartupLock starting = TrialClusterStartupLock.starting(directory)) {
       starting.acquire();

@@ -60,11 +60,8 @@ public final class ShortList {
       return items.stream().map(item -> name.apply(item) + ": " + text.apply(item)).toList();
     }
     Map<String, List<Object>> groups = new LinkedHashMap<>();
-    items.forEach(
-        item ->
-            groups
-                .computeIfAbsent(text.apply(item), any -> new ArrayList<>())
-                .add(name.apply(item)));
+    items.forEach(item ->
+        groups.computeIfAbsent(text.apply(item), any -> new ArrayList<>()).add(name.apply(item)));
     int omittedCount = groups.values().stream().skip(MAX_LISTED).mapToInt(List::size).sum();
     return Stream.concat(
             groups.entrySet().stream()

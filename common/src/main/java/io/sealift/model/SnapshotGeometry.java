@@ -62,11 +62,11 @@ public record SnapshotGeometry(long sizeBytes, int blockSizeBytes, long segmentS
   }
 
   public int segmentCount() {
-    return Math.toIntExact(ceilDivide(sizeBytes, segmentSizeBytes));
+    return Math.toIntExact(Math.ceilDiv(sizeBytes, segmentSizeBytes));
   }
 
   public long blockCount() {
-    return ceilDivide(sizeBytes, blockSizeBytes);
+    return Math.ceilDiv(sizeBytes, blockSizeBytes);
   }
 
   /**
@@ -88,7 +88,7 @@ public record SnapshotGeometry(long sizeBytes, int blockSizeBytes, long segmentS
   }
 
   public int blocksIn(int segment) {
-    return Math.toIntExact(ceilDivide(segmentLength(segment), blockSizeBytes));
+    return Math.toIntExact(Math.ceilDiv(segmentLength(segment), blockSizeBytes));
   }
 
   /** Index of the segment's first block, counted over the whole disk. */
@@ -114,9 +114,5 @@ public record SnapshotGeometry(long sizeBytes, int blockSizeBytes, long segmentS
       throw new IllegalArgumentException(
           "no segment %d in a disk of %d".formatted(segment, segmentCount()));
     }
-  }
-
-  private static long ceilDivide(long value, long divisor) {
-    return (value + divisor - 1) / divisor;
   }
 }

@@ -74,9 +74,8 @@ final class AdministratorAccountBootstrap implements OutboxMessageFactory.Admini
     }
     Account account = existing.get();
     List<StoredAccessKey> keys = new ArrayList<>(account.accessKeys());
-    keys.replaceAll(
-        stored ->
-            needsSealing(stored) ? stored.withSealedSecret(sealedKey().sealedSecret()) : stored);
+    keys.replaceAll(stored ->
+        needsSealing(stored) ? stored.withSealedSecret(sealedKey().sealedSecret()) : stored);
     if (isKeyNew && keys.stream().noneMatch(this::isBootstrapKey)) {
       keys.add(sealedKey());
     }

@@ -95,9 +95,8 @@ public record ApiPorts(int api, int metrics) {
     Optional<Path> file =
         settings
             .authority()
-            .flatMap(
-                authority ->
-                    CertificateAuthoritySettings.coordinatorCertificateIn(authority.directory()))
+            .flatMap(authority ->
+                CertificateAuthoritySettings.coordinatorCertificateIn(authority.directory()))
             .or(settings.kafka()::clientCertificate);
     return file.isPresent()
             && ClusterSocketFactory.authorityName(Pem.certificates(file.get()).get(0)).isPresent()

@@ -204,9 +204,8 @@ public final class Coordinator implements AutoCloseable {
     registerCloseable(agents.diagnoses().persistIn(dataDirectory.diagnoses(), runtime));
     var listener = new AgentRegistrationListener(agents, runtime, runtime);
     listener.withCorrection(policy::withoutUntrustedClaim).withObserver(this::onAgentMessage);
-    listener.withObserver(
-        (message, receivedAt) ->
-            messenger.respondToIdClaim(message, receivedAt, agents, runtime.instant()));
+    listener.withObserver((message, receivedAt) ->
+        messenger.respondToIdClaim(message, receivedAt, agents, runtime.instant()));
     Supplier<List<String>> topics =
         () -> regions.get().stream().map(kafka.topics()::agents).toList();
     registerCloseable(kafka.read(topics, Optional.empty(), listener));

@@ -317,15 +317,13 @@ public record CoordinatorSettings(
             KMS_REGION,
             kmsRegion.stream());
     return regionsBySetting.entrySet().stream()
-        .flatMap(
-            setting ->
-                setting
-                    .getValue()
-                    .filter(isInJournal.or(regions::contains).negate())
-                    .map(
-                        region ->
-                            "%s: %s is no region of the cluster"
-                                .formatted(setting.getKey().name(), region)))
+        .flatMap(setting ->
+            setting
+                .getValue()
+                .filter(isInJournal.or(regions::contains).negate())
+                .map(region ->
+                    "%s: %s is no region of the cluster"
+                        .formatted(setting.getKey().name(), region)))
         .sorted()
         .findFirst();
   }

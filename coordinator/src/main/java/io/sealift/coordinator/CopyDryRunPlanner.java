@@ -141,24 +141,20 @@ public record CopyDryRunPlanner(EnginePolicy policy, LiveAgents agents, InstantS
       int targetIndex,
       List<RegionId> route,
       Optional<Long> freeBytes) {
-    RegionId region = route.get(route.size() - 1);
+    RegionId region = route.getLast();
     String field = "targets[" + targetIndex + "].region";
     return Optional.ofNullable(dryRun.refused().get(region))
         .map(TargetProblem::of)
-        .or(
-            () ->
-                freeBytes
-                    .filter(bytes -> bytes < neededBytes(state, dryRun.plan()))
-                    .map(bytes -> noSpaceProblem(field, region, bytes)))
-        .or(
-            () ->
-                agents
-                    .links()
-                    .whyClosed(lastSource(route), region, clock.instant())
-                    .map(
-                        reason ->
-                            new TargetProblem(
-                                field, FailureCode.SOURCE_UNREACHABLE.name(), reason)));
+        .or(() ->
+            freeBytes
+                .filter(bytes -> bytes < neededBytes(state, dryRun.plan()))
+                .map(bytes -> noSpaceProblem(field, region, bytes)))
+        .or(() ->
+            agents
+                .links()
+                .whyClosed(lastSource(route), region, clock.instant())
+                .map(reason ->
+                    new TargetProblem(field, FailureCode.SOURCE_UNREACHABLE.name(), reason)));
   }
 
   private static RegionId lastSource(List<RegionId> route) {
@@ -166,30 +162,24 @@ public record CopyDryRunPlanner(EnginePolicy policy, LiveAgents agents, InstantS
   }
 
   private Optional<String> waitingReason(ClusterState state, List<RegionId> route) {
-    RegionId region = route.get(route.size() - 1);
+    RegionId region = route.getLast();
     return RegionSettings.of(state, region)
         .calendar()
         .receiveOffReason(region, clock.instant())
-        .or(
-            () ->
-                Uplink.between(state, lastSource(route), region)
-                    .flatMap(uplink -> uplink.whyOff(clock.instant())))
-        .or(
-            () ->
-                route.size() > 2
-                    ? Optional.of("waits for hub " + lastSource(route))
-                    : Optional.empty())
+        .or(() ->
+            Uplink.between(state, lastSource(route), region)
+                .flatMap(uplink -> uplink.whyOff(clock.instant())))
+        .or(() ->
+            route.size() > 2 ? Optional.of("waits for hub " + lastSource(route)) : Optional.empty())
         .or(() -> agents.outage(region, clock.instant()).map(reason -> "waits: " + reason))
-        .or(
-            () ->
-                RegionJsonMapper.writeProblem(agents.aliveIn(region, clock.instant()))
-                    .map(problem -> "may wait: " + problem.describe()))
+        .or(() ->
+            RegionJsonMapper.writeProblem(agents.aliveIn(region, clock.instant()))
+                .map(problem -> "may wait: " + problem.describe()))
         // Say "may wait", because a source region that cannot write may still be able to read.
-        .or(
-            () ->
-                agents
-                    .outage(route.get(0), clock.instant())
-                    .map(reason -> "may wait for the source: " + reason))
+        .or(() ->
+            agents
+                .outage(route.get(0), clock.instant())
+                .map(reason -> "may wait for the source: " + reason))
         .or(() -> unprobedLinkReason(lastSource(route), region));
   }
 

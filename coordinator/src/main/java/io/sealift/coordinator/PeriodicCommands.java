@@ -33,18 +33,17 @@ final class PeriodicCommands {
         () -> {
           for (Map<String, Long> batch :
               replica.read(state -> hostReports.takeBatches(state, runtime.instant()))) {
-            var unused =
+            var _ =
                 sender
                     .send(
                         Account.FIRST_ADMINISTRATOR,
                         new TraceParentFactory().newTrace(),
                         new ImageVersionCommand.HostsHeard(batch))
-                    .whenComplete(
-                        (outcome, failure) -> {
-                          if (failure != null) {
-                            hostReports.sendAgain(batch.keySet());
-                          }
-                        });
+                    .whenComplete((outcome, failure) -> {
+                      if (failure != null) {
+                        hostReports.sendAgain(batch.keySet());
+                      }
+                    });
           }
         });
     return timer;

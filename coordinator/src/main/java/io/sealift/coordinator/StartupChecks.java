@@ -37,9 +37,8 @@ record StartupChecks(
   void run() throws IOException {
     replica
         .incomplete()
-        .ifPresent(
-            reason ->
-                LOGGER.atError().addKeyValue("reason", reason).log("coordinator needs an upgrade"));
+        .ifPresent(reason ->
+            LOGGER.atError().addKeyValue("reason", reason).log("coordinator needs an upgrade"));
     try {
       check();
     } catch (IOException e) {

@@ -38,12 +38,11 @@ class CoordinatorSettingsTest {
 
   @Test
   void unsafeSettingsAreToldTogetherEachWithItsWayOut() {
-    assertThatThrownBy(
-            () ->
-                read(
-                    "kafka.bootstrap-servers = localhost:9092, kafka-2:9092",
-                    "coordinator.bind-host = 0.0.0.0",
-                    "coordinator.port = 99999"))
+    assertThatThrownBy(() ->
+            read(
+                "kafka.bootstrap-servers = localhost:9092, kafka-2:9092",
+                "coordinator.bind-host = 0.0.0.0",
+                "coordinator.port = 99999"))
         .isInstanceOfSatisfying(
             ConfigException.class,
             refused ->
@@ -79,29 +78,26 @@ class CoordinatorSettingsTest {
                 .kafka()
                 .bootstrapServers())
         .isEqualTo("kafka-1:9092");
-    assertThatThrownBy(
-            () ->
-                read(
-                    "kafka.bootstrap-servers = kafka-1:9092",
-                    "kafka.client.security.protocol = SASL_PLAINTEXT"))
+    assertThatThrownBy(() ->
+            read(
+                "kafka.bootstrap-servers = kafka-1:9092",
+                "kafka.client.security.protocol = SASL_PLAINTEXT"))
         .hasMessageContaining("connections to kafka-1:9092 need TLS");
   }
 
   @Test
   void aCertificateThatCannotBeUsedStopsTheStart() {
-    assertThatThrownBy(
-            () ->
-                read(
-                    "kafka.bootstrap-servers = localhost:9092",
-                    "coordinator.tls-certificate = " + work.resolve("none.pem"),
-                    "coordinator.tls-key = " + work.resolve("none.key")))
+    assertThatThrownBy(() ->
+            read(
+                "kafka.bootstrap-servers = localhost:9092",
+                "coordinator.tls-certificate = " + work.resolve("none.pem"),
+                "coordinator.tls-key = " + work.resolve("none.key")))
         .hasMessage(
             "coordinator.tls-certificate: %s: there is no such file", work.resolve("none.pem"));
-    assertThatThrownBy(
-            () ->
-                read(
-                    "kafka.bootstrap-servers = localhost:9092",
-                    "coordinator.tls-certificate = tls.pem"))
+    assertThatThrownBy(() ->
+            read(
+                "kafka.bootstrap-servers = localhost:9092",
+                "coordinator.tls-certificate = tls.pem"))
         .hasMessage("coordinator.tls-key: is required together with coordinator.tls-certificate");
   }
 
@@ -139,12 +135,11 @@ class CoordinatorSettingsTest {
 
   @Test
   void metricsNeedTheirOwnPortAndTlsForOtherMachines() {
-    assertThatThrownBy(
-            () ->
-                read(
-                    "kafka.bootstrap-servers = localhost:9092",
-                    "coordinator.metrics-port = 8080",
-                    "coordinator.metrics-bind-host = 0.0.0.0"))
+    assertThatThrownBy(() ->
+            read(
+                "kafka.bootstrap-servers = localhost:9092",
+                "coordinator.metrics-port = 8080",
+                "coordinator.metrics-bind-host = 0.0.0.0"))
         .hasMessageContainingAll("metrics-port: must differ", "metrics-bind-host: other machines");
   }
 }

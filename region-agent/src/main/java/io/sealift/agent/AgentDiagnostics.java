@@ -135,23 +135,21 @@ final class AgentDiagnostics implements DiagnosisSender.DiagnosedAgent {
     return sourceSelector.agents().regions().stream()
         .filter(components.services().directives()::fetchesFrom)
         .flatMap(region -> sourceSelector.liveAgents(region).stream())
-        .filter(
-            agent ->
-                hub.isPresent()
-                    || agent.tunnel().filter(TunnelAccess::atHeadOffice).isPresent()
-                    || settings
-                        .kafka()
-                        .bootstrapServers()
-                        .startsWith(agent.controlEndpoint().host() + ":"))
+        .filter(agent ->
+            hub.isPresent()
+                || agent.tunnel().filter(TunnelAccess::atHeadOffice).isPresent()
+                || settings
+                    .kafka()
+                    .bootstrapServers()
+                    .startsWith(agent.controlEndpoint().host() + ":"))
         .limit(1)
-        .map(
-            agent ->
-                new NetworkChecks.AgentAddress(
-                    agent.region(),
-                    new NetworkChecks.ControlPort(agent.controlEndpoint(), agent.others()),
-                    Optional.of(agent.blockEndpoint().port()),
-                    agent.certificateSha256(),
-                    agent.tunnel().map(tunnel -> agent.agentId())))
+        .map(agent ->
+            new NetworkChecks.AgentAddress(
+                agent.region(),
+                new NetworkChecks.ControlPort(agent.controlEndpoint(), agent.others()),
+                Optional.of(agent.blockEndpoint().port()),
+                agent.certificateSha256(),
+                agent.tunnel().map(tunnel -> agent.agentId())))
         .toList();
   }
 

@@ -147,9 +147,8 @@ final class ClusterSession {
             runtime,
             local.time()::lowerBound);
     this.renewal =
-        certificate.map(
-            clientCertificate ->
-                new CertificateRenewal(name, clientCertificate, reporter, runtime));
+        certificate.map(clientCertificate ->
+            new CertificateRenewal(name, clientCertificate, reporter, runtime));
     this.heartbeat =
         new Heartbeat(
             name,
@@ -177,22 +176,21 @@ final class ClusterSession {
   /** Joins the cluster in the background. The {@link AgentLifecycleStatus} shows the result. */
   @SuppressWarnings("checkstyle:IllegalCatch") // A bug must stop the agent, not just this thread.
   void start() {
-    joinWorker.execute(
-        () -> {
-          try {
-            kafka.awaitAccess(status::reportWaiting);
-            runtime.lock(lifecycleLock);
-            try {
-              join();
-            } finally {
-              lifecycleLock.unlock();
-            }
-          } catch (StoreException | KmsException | RuntimeException | Error e) {
+    joinWorker.execute(() -> {
+      try {
+        kafka.awaitAccess(status::reportWaiting);
+        runtime.lock(lifecycleLock);
+        try {
+          join();
+        } finally {
+          lifecycleLock.unlock();
+        }
+      } catch (StoreException | KmsException | RuntimeException | Error e) {
 
-            status.failure().complete(String.valueOf(e.getMessage()));
-            status.joined().completeExceptionally(e);
-          }
-        });
+        status.failure().complete(String.valueOf(e.getMessage()));
+        status.joined().completeExceptionally(e);
+      }
+    });
   }
 
   private void join() throws StoreException, KmsException, InterruptedException {
@@ -284,10 +282,8 @@ final class ClusterSession {
                 local.keyDirectives(),
                 local.time(),
                 runtime)
-            .observedBy(
-                message ->
-                    renewal.ifPresent(
-                        certificateRenewal -> certificateRenewal.onDirective(message)));
+            .observedBy(message ->
+                renewal.ifPresent(certificateRenewal -> certificateRenewal.onDirective(message)));
     AgentRegistryUpdater registryUpdater = services.addressListener(directives);
     membershipWorker.repeat(
         AgentRegistryUpdater.REFRESH_INTERVAL,
@@ -405,7 +401,7 @@ final class ClusterSession {
         return;
       }
       hasLeft = true;
-      boolean unused = status.stopTasks();
+      var _ = status.stopTasks();
       local.keyRingMonitor().close();
       backups.close();
       taskConsumer.stop();

@@ -82,10 +82,9 @@ public final class RegionAgent implements AutoCloseable {
     Optional<ReloadingCertificate> certificate =
         ReloadingCertificate.open(
             settings.kafka().clientCertificate(), CertificateFiles.IGNORE_EXPIRY);
-    certificate.ifPresent(
-        clientCertificate ->
-            CertificateGauges.register(
-                metrics.registry(), "kafka-client", runtime, clientCertificate::expiresAt));
+    certificate.ifPresent(clientCertificate ->
+        CertificateGauges.register(
+            metrics.registry(), "kafka-client", runtime, clientCertificate::expiresAt));
     this.audit = audit;
     this.status = diagnostics.status();
     this.stopGrace = settings.limits().stopGrace();
@@ -327,7 +326,7 @@ public final class RegionAgent implements AutoCloseable {
       }
       session.start();
       while (!started.isDone()) {
-        boolean unused = runtime.awaitDone(started, Duration.ofMinutes(1));
+        var _ = runtime.awaitDone(started, Duration.ofMinutes(1));
       }
       started.get();
     } catch (InterruptedException e) {
@@ -374,11 +373,10 @@ public final class RegionAgent implements AutoCloseable {
     // Check the startup status first: during startup, the other fields may not be assigned yet.
     return status
         .whyNotReady()
-        .or(
-            () ->
-                services
-                    .storeProblem()
-                    .or(() -> keyRingMonitor.protection().problem().map(UntrustedText::text)));
+        .or(() ->
+            services
+                .storeProblem()
+                .or(() -> keyRingMonitor.protection().problem().map(UntrustedText::text)));
   }
 
   /**

@@ -133,13 +133,12 @@ class BadPatchTest extends WithTwoVersions {
     AtomicBoolean isReplaced = new AtomicBoolean();
 
     long bytes =
-        versions.watchedCopy(
-            request -> {
-              if (request.contains("bytes=" + PatchTable.length(ONE, 0))
-                  && !isReplaced.getAndSet(true)) {
-                TransferCache.delete(versions.sharedPatch(0));
-              }
-            });
+        versions.watchedCopy(request -> {
+          if (request.contains("bytes=" + PatchTable.length(ONE, 0))
+              && !isReplaced.getAndSet(true)) {
+            TransferCache.delete(versions.sharedPatch(0));
+          }
+        });
 
     assertThat(bytes).isLessThan(BLOCK);
     assertThat(cluster.north.patchedSegments()).isEqualTo(2);

@@ -119,7 +119,7 @@ class InterruptedCopyTest extends WithTwoVersions {
 
     assertRestIs(4);
     List<SegmentSealed> reports = cluster.south.reporter.published(SegmentSealed.class);
-    assertThat(reports.get(reports.size() - 1).transferredBytes()).isEqualTo(16 * BLOCK + 4 * HEAD);
+    assertThat(reports.getLast().transferredBytes()).isEqualTo(16 * BLOCK + 4 * HEAD);
   }
 
   /** Each attempt in an outage leaves an empty file, and the number of files is limited. */
@@ -252,7 +252,7 @@ class InterruptedCopyTest extends WithTwoVersions {
   }
 
   /** What a power cut or a bad disk does to the file of an attempt that has ten blocks. */
-  private enum Damage {
+  enum Damage {
     EMPTY,
     HALF_A_HEAD,
     THREE_BLOCKS_AND_A_HALF,

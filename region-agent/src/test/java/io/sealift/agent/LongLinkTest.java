@@ -87,10 +87,9 @@ class LongLinkTest {
     }
     assertThat(cluster.exported(cluster.south, COPY, GEOMETRY)).isEqualTo(disk);
     assertThat(cluster.south.reporter.published(SegmentSealed.class))
-        .allSatisfy(
-            segment ->
-                assertThat(segment.transferredBytes())
-                    .isGreaterThanOrEqualTo(segment.receipt().plainBytes()));
+        .allSatisfy(segment ->
+            assertThat(segment.transferredBytes())
+                .isGreaterThanOrEqualTo(segment.receipt().plainBytes()));
   }
 
   @ParameterizedTest

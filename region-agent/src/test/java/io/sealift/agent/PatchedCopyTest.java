@@ -266,11 +266,10 @@ class PatchedCopyTest extends WithTwoVersions {
     Duration limit = Duration.ofSeconds(2);
 
     try (PatchService patches =
-        patchesWith(
-            () -> {
-              hangs.countDown();
-              returns.acquireUninterruptibly();
-            })) {
+        patchesWith(() -> {
+          hangs.countDown();
+          returns.acquireUninterruptibly();
+        })) {
       CompletableFuture<Path> waiting = patches.get(ticket, PatchKind.SHARED, 0);
       hangs.await();
       patches.checkForHangs(limit);
@@ -296,10 +295,9 @@ class PatchedCopyTest extends WithTwoVersions {
     start(SMALL, TwoVersions::touched);
 
     try (PatchService patches =
-        patchesWith(
-            () -> {
-              throw new OutOfMemoryError("provoked");
-            })) {
+        patchesWith(() -> {
+          throw new OutOfMemoryError("provoked");
+        })) {
       assertThatThrownBy(() -> patches.get(ticket(), PatchKind.SHARED, 0).get(1, TimeUnit.MINUTES))
           .hasRootCauseMessage("provoked")
           .cause()

@@ -41,6 +41,6 @@ public final class RecordingReporter implements Reporter {
 
   /** The last published message. */
   synchronized ReportMessage last() {
-    return published.get(published.size() - 1);
+    return published.getLast();
   }
 }

@@ -54,6 +54,8 @@ final class TwoVersions implements AutoCloseable {
   private int copies;
 
   /**
+   * Prepares an older and a newer version.
+   *
    * @param change makes the newer version from a copy of the older one, which is random
    */
   TwoVersions(Path directory, SnapshotGeometry geometry, UnaryOperator<byte[]> change)

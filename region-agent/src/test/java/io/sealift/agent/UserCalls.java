@@ -192,7 +192,7 @@ public record UserCalls(TestRegion region) {
       }
       messages.add(message);
     }
-    return new Answer(200, messages.get(messages.size() - 1).text(), messages);
+    return new Answer(200, messages.getLast().text(), messages);
   }
 
   private static byte[] associated(int kind, int length, int block) {

@@ -79,7 +79,7 @@ public record BrokerConfig(
         requireReadable(certificateDirectory.resolve(RoleCertificateFiles.KEY_AND_CERTIFICATE));
     Path authorities =
         requireReadable(certificateDirectory.resolve(RoleCertificateFiles.AUTHORITIES));
-    ReloadingCertificate unused = ReloadingCertificate.open(keyStore, Instant.now());
+    var _ = ReloadingCertificate.open(keyStore, Instant.now());
     return EmbeddedKafka.startSecured(
         dataDirectory, host, port, localPort, new BrokerTlsSettings(keyStore, authorities));
   }

@@ -95,7 +95,7 @@ public final class EmbeddedKafka implements AutoCloseable {
     KafkaExitInterceptor.addListener(onFailure);
     start();
     int period = BrokerConnectionLimiter.PERIOD_SECONDS;
-    var unused =
+    var _ =
         supervisor.scheduleWithFixedDelay(
             haltOnFailure(connectionLimiter::nextPeriod), 1, period, TimeUnit.SECONDS);
   }
@@ -214,7 +214,7 @@ public final class EmbeddedKafka implements AutoCloseable {
   @SuppressWarnings("checkstyle:IllegalCatch") // Kafka declares no narrower type.
   private void restart() {
     if (storage.shortage().isPresent()) {
-      ScheduledFuture<?> unused =
+      ScheduledFuture<?> _ =
           supervisor.schedule(
               haltOnFailure(this::restart), FREE_SPACE_POLL_MILLIS, TimeUnit.MILLISECONDS);
       return;
@@ -266,12 +266,11 @@ public final class EmbeddedKafka implements AutoCloseable {
   public void close() {
     KafkaExitInterceptor.removeListener(onFailure);
     Future<?> stopped =
-        supervisor.submit(
-            () -> {
-              stop();
-              // This also cancels the restart of a broker that is waiting for free disk space.
-              supervisor.shutdownNow();
-            });
+        supervisor.submit(() -> {
+          stop();
+          // This also cancels the restart of a broker that is waiting for free disk space.
+          supervisor.shutdownNow();
+        });
     try {
       stopped.get();
     } catch (ExecutionException e) {

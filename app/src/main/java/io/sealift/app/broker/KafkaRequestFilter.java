@@ -102,9 +102,8 @@ final class KafkaRequestFilter {
           && Byte.toUnsignedInt(request.get(request.position() + 7)) <= 4
           && ProduceRequest.parse(body, version).data().topicData().stream()
               .map(TopicProduceData::partitionData)
-              .allMatch(
-                  partitionData ->
-                      partitionData.size() == 1 && allowsRecords(partitionData.get(0).records()));
+              .allMatch(partitionData ->
+                  partitionData.size() == 1 && allowsRecords(partitionData.get(0).records()));
     }
     if (request.limit() > MAX_REQUEST_BYTES) {
       return false;

@@ -54,7 +54,7 @@ final class MonotonicKafkaTime implements Time {
     }
     if (monotonicMillis - savedAt > MIN_JUMP_MILLIS) {
       savedAt = monotonicMillis;
-      boolean unused = timestampFile.setLastModified(monotonicMillis + offsetMillis);
+      var _ = timestampFile.setLastModified(monotonicMillis + offsetMillis);
     }
     return monotonicMillis + offsetMillis;
   }

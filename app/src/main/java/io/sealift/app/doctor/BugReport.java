@@ -70,10 +70,8 @@ final class BugReport {
     }
     values.passThrough().keySet().stream()
         .sorted()
-        .forEach(
-            name ->
-                lines.add(
-                    KafkaSettings.CLIENT_KEYS.prefix() + name + " = " + SecretRedactor.HIDDEN));
+        .forEach(name ->
+            lines.add(KafkaSettings.CLIENT_KEYS.prefix() + name + " = " + SecretRedactor.HIDDEN));
     sections.put("Settings in " + source, lines);
   }
 
@@ -81,14 +79,13 @@ final class BugReport {
     sections.put(
         "Absences of " + agent,
         state.absences().stream()
-            .map(
-                absence ->
-                    "%s to %s: %s%s"
-                        .formatted(
-                            absence.from(),
-                            absence.until(),
-                            absence.cause().description(),
-                            absence.detail().map(text -> ": " + text.text()).orElse("")))
+            .map(absence ->
+                "%s to %s: %s%s"
+                    .formatted(
+                        absence.from(),
+                        absence.until(),
+                        absence.cause().description(),
+                        absence.detail().map(text -> ": " + text.text()).orElse("")))
             .toList());
     sections.put("Log of " + agent, state.log().stream().map(UntrustedText::text).toList());
   }
@@ -126,13 +123,12 @@ final class BugReport {
             SystemCommandRunner.output("ip", "address"),
             SystemCommandRunner.output("ip", "route")));
     allSections.putAll(sections);
-    trial.ifPresent(
-        layout ->
-            allSections.put(
-                "Log of the trial",
-                List.of(
-                    SystemCommandRunner.output(
-                        "tail", "-n", "200", layout.logs().resolve("sealift.log").toString()))));
+    trial.ifPresent(layout ->
+        allSections.put(
+            "Log of the trial",
+            List.of(
+                SystemCommandRunner.output(
+                    "tail", "-n", "200", layout.logs().resolve("sealift.log").toString()))));
     if (SystemCommandRunner.hasSystemd()) {
       allSections.put(
           "Units",
@@ -142,20 +138,17 @@ final class BugReport {
       Stream.concat(
               Stream.of(Role.values()).map(Role::service),
               Stream.of("sealift-serve", "sealift-follow@*"))
-          .forEach(
-              unit ->
-                  allSections.put(
-                      "Log of " + unit,
-                      List.of(
-                          SystemCommandRunner.output(
-                              "journalctl", "-q", "-o", "short-iso", "-n", "200", "-u", unit))));
+          .forEach(unit ->
+              allSections.put(
+                  "Log of " + unit,
+                  List.of(
+                      SystemCommandRunner.output(
+                          "journalctl", "-q", "-o", "short-iso", "-n", "200", "-u", unit))));
     }
     StringBuilder text = new StringBuilder();
-    allSections.forEach(
-        (title, lines) ->
-            text.append(
-                redactor.redact(
-                    "## %s%n%s%n%n".formatted(title, String.join("\n", lines).strip()))));
+    allSections.forEach((title, lines) ->
+        text.append(
+            redactor.redact("## %s%n%s%n%n".formatted(title, String.join("\n", lines).strip()))));
     return text.toString()
         .lines()
         .map(line -> TextSanitizer.printable(line.replace('\t', ' ')))

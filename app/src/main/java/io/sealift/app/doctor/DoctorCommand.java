@@ -208,13 +208,12 @@ public final class DoctorCommand extends Subcommand {
                 .orElseGet(() -> SystemCommandRunner.stoppedResult(unit + ".timer")));
         LastFollowResult.read(cache)
             .flatMap(lastRun -> lastRun.report().error())
-            .map(
-                error ->
-                    CheckResult.failed(
-                        "ready",
-                        "the last run of %s has failed: %s".formatted(unit, error),
-                        "fix this cause; the timer tries again, and 'image follow' does so at"
-                            + " once"))
+            .map(error ->
+                CheckResult.failed(
+                    "ready",
+                    "the last run of %s has failed: %s".formatted(unit, error),
+                    "fix this cause; the timer tries again, and 'image follow' does so at"
+                        + " once"))
             // A run without a usable login, or a killed one, saves no result.
             .or(() -> SystemCommandRunner.checkFailedUnit(unit + ".service"))
             .ifPresent(runner::add);

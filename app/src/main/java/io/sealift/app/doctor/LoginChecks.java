@@ -81,22 +81,20 @@ record LoginChecks(
     boolean hasFailed = results.stream().anyMatch(CheckResult::hasFailed);
     CheckRunner runner = new CheckRunner();
     requiredRegion.ifPresent(region -> sites.keySet().retainAll(Set.of(region)));
-    sites.forEach(
-        (region, agents) ->
-            agents.forEach(
-                agent -> {
-                  boolean isHeadOffice =
-                      agent.tunnel().orElse(false)
-                          || agent.endpoint().host().equals(Urls.host(settings.endpoint()));
-                  boolean isNeeded = isHeadOffice ? !hasFailed : sites.size() == 1;
-                  runner.startAll(
-                      "port",
-                      region + " at " + agent.endpoint(),
-                      () -> {
-                        List<CheckResult> siteResults = checkSite(client, region, agent);
-                        return isNeeded ? siteResults : markNotCheckedIfUnreachable(siteResults);
-                      });
-                }));
+    sites.forEach((region, agents) ->
+        agents.forEach(agent -> {
+          boolean isHeadOffice =
+              agent.tunnel().orElse(false)
+                  || agent.endpoint().host().equals(Urls.host(settings.endpoint()));
+          boolean isNeeded = isHeadOffice ? !hasFailed : sites.size() == 1;
+          runner.startAll(
+              "port",
+              region + " at " + agent.endpoint(),
+              () -> {
+                List<CheckResult> siteResults = checkSite(client, region, agent);
+                return isNeeded ? siteResults : markNotCheckedIfUnreachable(siteResults);
+              });
+        }));
     results.addAll(runner.results());
     return results;
   }
@@ -106,10 +104,9 @@ record LoginChecks(
       throws IOException, InterruptedException {
     return client.callWithin(TIMEOUT.multipliedBy(2), RegionApi.LIST_PROBLEMS).problems().stream()
         .filter(problem -> LOST_REDUNDANCY.contains(problem.code()))
-        .map(
-            problem ->
-                CheckResult.failed(
-                    "cluster", problem.message(), problem.detail().orElse("run: sealift status")))
+        .map(problem ->
+            CheckResult.failed(
+                "cluster", problem.message(), problem.detail().orElse("run: sealift status")))
         .toList();
   }
 
@@ -212,17 +209,15 @@ record LoginChecks(
   private static List<CheckResult> markNotCheckedIfUnreachable(List<CheckResult> results) {
     boolean isReached =
         results.stream()
-            .anyMatch(
-                result ->
-                    result.check().equals("port") && result.verdict() == CheckResult.Verdict.OK);
+            .anyMatch(result ->
+                result.check().equals("port") && result.verdict() == CheckResult.Verdict.OK);
     return isReached
         ? results
         : results.stream()
             .filter(CheckResult::hasFailed)
-            .map(
-                result ->
-                    CheckResult.notChecked(
-                        "port", "needed only to import or read there: " + result.text().text()))
+            .map(result ->
+                CheckResult.notChecked(
+                    "port", "needed only to import or read there: " + result.text().text()))
             .toList();
   }
 }

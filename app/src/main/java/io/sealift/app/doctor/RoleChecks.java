@@ -133,13 +133,10 @@ final class RoleChecks {
   }
 
   private void reportInvalidSettings(Role role, String source, List<String> problems) {
-    problems.forEach(
-        problem ->
-            runner.add(
-                CheckResult.failed(
-                    "settings",
-                    source + ": " + problem,
-                    "correct it, and restart " + role.service())));
+    problems.forEach(problem ->
+        runner.add(
+            CheckResult.failed(
+                "settings", source + ": " + problem, "correct it, and restart " + role.service())));
     runner.add(
         CheckResult.notChecked(
             "service", role.service() + " with its disks, certificates and ports"));
@@ -174,13 +171,12 @@ final class RoleChecks {
     String text = "the address for sites, %s, ".formatted(address);
     return new NetworkPathProbe(address, PortKind.API, Optional.of(NetworkChecks.anyCertificate()))
         .findFault()
-        .map(
-            fault ->
-                CheckResult.notChecked(
-                    "name",
-                    text
-                        + "does not work from here (%s); run the doctor at a remote site"
-                            .formatted(fault.finding())))
+        .map(fault ->
+            CheckResult.notChecked(
+                "name",
+                text
+                    + "does not work from here (%s); run the doctor at a remote site"
+                        .formatted(fault.finding())))
         .orElseGet(() -> CheckResult.ok("name", text + "answers"));
   }
 

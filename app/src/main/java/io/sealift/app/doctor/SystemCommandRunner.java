@@ -39,11 +39,10 @@ final class SystemCommandRunner {
   static String output(String... command) {
     try {
       Process process =
-          EffectiveUser.asRoot(
-              () ->
-                  Subprocesses.systemTool(List.of(command))
-                      .redirectError(ProcessBuilder.Redirect.DISCARD)
-                      .start());
+          EffectiveUser.asRoot(() ->
+              Subprocesses.systemTool(List.of(command))
+                  .redirectError(ProcessBuilder.Redirect.DISCARD)
+                  .start());
       CompletableFuture.delayedExecutor(TIMEOUT_SECONDS, TimeUnit.SECONDS, Runnable::run)
           .execute(process::destroyForcibly);
       try (InputStream output = process.getInputStream()) {
@@ -136,12 +135,10 @@ final class SystemCommandRunner {
         .filter(line -> line.startsWith(ERROR_PREFIX))
         .reduce((earlier, later) -> later)
         .map(line -> line.substring(ERROR_PREFIX.length()))
-        .or(
-            () ->
-                log.lines()
-                    .filter(
-                        line -> line.matches(".*: (Failed|Main process exited|.* OOM killer).*"))
-                    .findFirst())
+        .or(() ->
+            log.lines()
+                .filter(line -> line.matches(".*: (Failed|Main process exited|.* OOM killer).*"))
+                .findFirst())
         .orElse("this user finds no cause in the journal");
   }
 

@@ -82,8 +82,7 @@ public record BackedUpSiteFiles(Map<String, MachineLayout> sites, Optional<Path>
       parts.put(site.getKey(), contentsOf(site.getValue()));
     }
     if (authority.isPresent()) {
-      var unused =
-          new CertificateDirectory(authority.get(), Instant.now(), Duration.ZERO).authority();
+      var _ = new CertificateDirectory(authority.get(), Instant.now(), Duration.ZERO).authority();
       if (sites.values().stream()
           .noneMatch(layout -> layout.certificates().equals(authority.get()))) {
         parts.put(AUTHORITY_PART, new BackupContents(certificatesIn(authority.get())));

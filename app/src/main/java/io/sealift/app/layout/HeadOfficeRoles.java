@@ -90,10 +90,8 @@ public record HeadOfficeRoles(SettingsFile kafka, SettingsFile coordinator, Sett
           new QualifiedAgentId(
               new RegionId(agent.get(SettingsFile.REGION)),
               new AgentId(agent.get(SettingsFile.AGENT_ID)));
-      return control.flatMap(
-          controlEndpoint ->
-              block.map(
-                  blockEndpoint -> new LocalTargets.Agent(id, controlEndpoint, blockEndpoint)));
+      return control.flatMap(controlEndpoint ->
+          block.map(blockEndpoint -> new LocalTargets.Agent(id, controlEndpoint, blockEndpoint)));
     } catch (IllegalArgumentException notSetUp) {
       return Optional.empty();
     }

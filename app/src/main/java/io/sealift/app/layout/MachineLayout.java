@@ -261,11 +261,10 @@ public record MachineLayout(Path settings, Path data) {
    */
   public String rewritePaths(String agentSettings, String text) throws IOException {
     return originalDirectoryIfMoved(agentSettings)
-        .map(
-            originalDirectory ->
-                text.replace(
-                    SettingsFile.escape(" " + originalDirectory + "/"),
-                    SettingsFile.escape(" " + settings + "/")))
+        .map(originalDirectory ->
+            text.replace(
+                SettingsFile.escape(" " + originalDirectory + "/"),
+                SettingsFile.escape(" " + settings + "/")))
         .orElse(text);
   }
 

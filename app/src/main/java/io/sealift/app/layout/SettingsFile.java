@@ -59,9 +59,8 @@ public final class SettingsFile {
             layout.data());
     return Pattern.compile(String.join("|", replacements.keySet()))
         .matcher(ClasspathResources.text(SettingsFile.class, String.valueOf(path().getFileName())))
-        .replaceAll(
-            match ->
-                Matcher.quoteReplacement(escape(String.valueOf(replacements.get(match.group())))));
+        .replaceAll(match ->
+            Matcher.quoteReplacement(escape(String.valueOf(replacements.get(match.group())))));
   }
 
   Role role() {

@@ -71,13 +71,12 @@ public final class StoreAndKeySettings {
     return KEYS.stream()
         .filter(key -> key.name().equals(name))
         .findFirst()
-        .orElseThrow(
-            () ->
-                new ConfigException(
-                    List.of(
-                        name
-                            + ": is not one of the s3.* and keys.* settings in"
-                            + " docs/reference/configuration.md")));
+        .orElseThrow(() ->
+            new ConfigException(
+                List.of(
+                    name
+                        + ": is not one of the s3.* and keys.* settings in"
+                        + " docs/reference/configuration.md")));
   }
 
   /** Returns the absolute path of each file-valued setting, keyed by setting name. */

@@ -65,16 +65,14 @@ public record StoreSettingsChange(
             List.of("AWS_ENDPOINT_URL_S3", "AWS_ENDPOINT_URL"),
             BucketConfig.REGION.name(),
             List.of("AWS_REGION", "AWS_DEFAULT_REGION"))
-        .forEach(
-            (setting, names) ->
-                names.stream()
-                    .filter(name -> isSet.test(name) && !overrides.containsKey(setting))
-                    .findFirst()
-                    .ifPresent(
-                        name -> {
-                          merged.put(setting, environment.getOrDefault(name, ""));
-                          usedVariables.add(name);
-                        }));
+        .forEach((setting, names) ->
+            names.stream()
+                .filter(name -> isSet.test(name) && !overrides.containsKey(setting))
+                .findFirst()
+                .ifPresent(name -> {
+                  merged.put(setting, environment.getOrDefault(name, ""));
+                  usedVariables.add(name);
+                }));
     Optional<String> credentials = Optional.empty();
     if (isSet.test(ACCESS_KEY_VARIABLE)
         && isSet.test(SECRET_KEY_VARIABLE)

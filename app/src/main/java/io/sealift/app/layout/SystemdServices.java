@@ -104,7 +104,7 @@ public record SystemdServices(MachineLayout layout) {
     String service = enable(settings);
     RetryLoop retries = new RetryLoop(SystemRuntime.INSTANCE, Backoff.REQUEST, TIMEOUT);
     // The exit code is ignored, because systemctl also fails when it merely times out.
-    boolean unused = systemctl(verb, service);
+    var _ = systemctl(verb, service);
     while (true) {
       String state = property(service, "SubState");
       String reason = property(service, "StatusText");
@@ -201,12 +201,11 @@ public record SystemdServices(MachineLayout layout) {
     }
     return directories.stream()
         .filter(path -> !path.startsWith(layout.data()))
-        .map(
-            path ->
-                '"'
-                    + prefix
-                    + path.toString().replaceAll("[\\\\\"]", "\\\\$0").replace("%", "%%")
-                    + '"')
+        .map(path ->
+            '"'
+                + prefix
+                + path.toString().replaceAll("[\\\\\"]", "\\\\$0").replace("%", "%%")
+                + '"')
         .toList();
   }
 

@@ -231,11 +231,10 @@ public record TrialDirectoryGuard(TrialClusterLayout trial) {
    */
   public Closeable lock() throws IOException {
     return tryLock()
-        .orElseThrow(
-            () ->
-                new IOException(
-                    "cannot use %s: another process runs a cluster there"
-                        .formatted(trial.root().toAbsolutePath().normalize())));
+        .orElseThrow(() ->
+            new IOException(
+                "cannot use %s: another process runs a cluster there"
+                    .formatted(trial.root().toAbsolutePath().normalize())));
   }
 
   /**

@@ -146,10 +146,8 @@ public record JournalRestorer(
     journal.recreate(
         saved.regions().stream().map(Region::region).toList(),
         saved.regions().stream()
-            .filter(
-                region ->
-                    region.status() == Region.Status.CONFIGURED
-                        && !removed.contains(region.removed()))
+            .filter(region ->
+                region.status() == Region.Status.CONFIGURED && !removed.contains(region.removed()))
             .map(Region::region)
             .toList(),
         replicas);
@@ -314,10 +312,9 @@ public record JournalRestorer(
   private void restoreBackups(RestoreContext context, boolean replacesJournal) throws IOException {
     PublicRecoveryKeyFile saved = context.backup().recovery();
     if (existingRecoveryKeys()
-        .filter(
-            existingKeys ->
-                (!replacesJournal && !saved.keys().includes(existingKeys.current().fingerprint()))
-                    || existingKeys.includes(saved.keys().current().fingerprint()))
+        .filter(existingKeys ->
+            (!replacesJournal && !saved.keys().includes(existingKeys.current().fingerprint()))
+                || existingKeys.includes(saved.keys().current().fingerprint()))
         .isEmpty()) {
       saved.withCheckedAt(Optional.of(context.now())).write(dataDirectory);
       context.report().changed(NAME, "restored " + dataDirectory.recoveryFile());

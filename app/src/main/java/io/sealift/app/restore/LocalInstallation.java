@@ -217,9 +217,8 @@ record LocalInstallation(
     Optional<String> authorities =
         coordinator
             .certificate()
-            .map(
-                certificateFiles ->
-                    certificateFiles.certificate().resolveSibling(RoleCertificateFiles.AUTHORITIES))
+            .map(certificateFiles ->
+                certificateFiles.certificate().resolveSibling(RoleCertificateFiles.AUTHORITIES))
             .map(file -> Files.exists(file) ? file.toString() : RoleCertificateFiles.AUTHORITIES);
     String url =
         coordinator

@@ -167,10 +167,9 @@ public final class RestoreCommand extends Subcommand {
     Set<RegionId> regions = new TreeSet<>(trial.regions());
     context.backup().parts().parts().keySet().stream()
         .filter(part -> part.startsWith(BackedUpSiteFiles.TRIAL_PART_PREFIX))
-        .forEach(
-            part ->
-                regions.add(
-                    new RegionId(part.substring(BackedUpSiteFiles.TRIAL_PART_PREFIX.length()))));
+        .forEach(part ->
+            regions.add(
+                new RegionId(part.substring(BackedUpSiteFiles.TRIAL_PART_PREFIX.length()))));
     if (trial.headOfficeRegion().isPresent() && !trial.regions().containsAll(regions)) {
       requireSameCluster(trial, regions, context);
     } else if (!regions.isEmpty() && trial.headOfficeRegion().isEmpty()) {

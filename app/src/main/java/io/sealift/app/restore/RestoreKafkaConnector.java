@@ -59,7 +59,7 @@ record RestoreKafkaConnector(
   private static Connection requireReachable(Connection connection) throws IOException {
     String servers = connection.journal().kafka().settings().bootstrapServers();
     try {
-      String unused = KafkaReachability.localAddress(servers);
+      var _ = KafkaReachability.localAddress(servers);
       return connection;
     } catch (IOException e) {
       connection.close();

@@ -95,10 +95,9 @@ record SettingsRestorer(MachineLayout layout, String name) implements BackupPart
    */
   private List<String> fileHashes(BackupContents contents) {
     return contents.files().keySet().stream()
-        .filter(
-            file ->
-                !file.endsWith(RoleCertificateFiles.AUTHORITIES)
-                    && !layout.s3Credentials().endsWith(file))
+        .filter(file ->
+            !file.endsWith(RoleCertificateFiles.AUTHORITIES)
+                && !layout.s3Credentials().endsWith(file))
         .map(file -> Hashes.sha256Hex(contents.bytes(file)))
         .toList();
   }

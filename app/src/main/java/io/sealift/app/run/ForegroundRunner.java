@@ -26,12 +26,11 @@ public final class ForegroundRunner {
     // during shutdown, when the JVM accepts no more hooks.
     AeadEngine.registerShutdownHook();
     // Log uncaught exceptions, so that they appear in 'region logs' and 'doctor --report'.
-    Thread.setDefaultUncaughtExceptionHandler(
-        (thread, exception) ->
-            LoggerFactory.getLogger(ForegroundRunner.class)
-                .atError()
-                .setCause(exception)
-                .log("a thread ended by a defect"));
+    Thread.setDefaultUncaughtExceptionHandler((thread, exception) ->
+        LoggerFactory.getLogger(ForegroundRunner.class)
+            .atError()
+            .setCause(exception)
+            .log("a thread ended by a defect"));
     if (System.getProperty(ClassicConstants.CONFIG_FILE_PROPERTY) != null) {
       return;
     }

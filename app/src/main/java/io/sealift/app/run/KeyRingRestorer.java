@@ -205,7 +205,7 @@ public record KeyRingRestorer(
    */
   public void importRing(BackupContents ring, Consumer<String> onChange)
       throws IOException, CommandFailure {
-    boolean unused = merge(List.of(ring), true, onChange);
+    var _ = merge(List.of(ring), true, onChange);
   }
 
   /**
@@ -246,9 +246,8 @@ public record KeyRingRestorer(
         throw new IOException(
             "the backup has the key ring of region %s, not of %s".formatted(copy.region(), region));
       }
-      copies.removeIf(
-          newer ->
-              !newer.ringId().equals(copy.ringId()) || newer.fileHash().equals(copy.fileHash()));
+      copies.removeIf(newer ->
+          !newer.ringId().equals(copy.ringId()) || newer.fileHash().equals(copy.fileHash()));
       copies.add(copy);
     }
     return copies;

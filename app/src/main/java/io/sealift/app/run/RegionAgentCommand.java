@@ -34,7 +34,7 @@ public final class RegionAgentCommand extends ForegroundServiceCommand {
     RegionAgentSettings settings =
         RegionAgentConfig.of(values, HeadOfficeRoles.coordinatorUrl(config()));
     // The forwarders live as long as the process, because an agent that cannot start reports why.
-    var unused =
+    var _ =
         settings
             .kafka()
             .tunnel()

@@ -99,7 +99,7 @@ record HeadOfficeRoute(
         HeadOfficeRoles.coordinatorUrl(Optional.of(Role.AGENT.fileIn(layout.settings()))).isEmpty();
     setHeadOffice(isRemoteSite && cluster.tunnel().isPresent(), messages);
     List<Endpoint> forwarded =
-        cluster.tunnel().filter(unused -> !Loopback.isLoopback(Urls.host(server))).stream()
+        cluster.tunnel().filter(_ -> !Loopback.isLoopback(Urls.host(server))).stream()
             .flatMap(tunnel -> tunnel.forwardedPorts().stream())
             .map(port -> new Endpoint("localhost", port))
             .toList();
@@ -146,7 +146,7 @@ record HeadOfficeRoute(
     } else if (!overrides.has(URL_SETTING)) {
       agent.set(URL_SETTING, "https://" + Urls.hostHeader(server));
     }
-    Optional<HttpProxy> proxy = proxies().proxyFor(server).filter(unused -> hasTunnel);
+    Optional<HttpProxy> proxy = proxies().proxyFor(server).filter(_ -> hasTunnel);
     if (proxy.isEmpty()) {
       agent.remove(PROXY_SETTING);
       agent.remove(PROXY_FILE_SETTING);
@@ -155,11 +155,10 @@ record HeadOfficeRoute(
       agent.set(PROXY_SETTING, proxies().valueFor(server));
       agent.remove(PROXY_FILE_SETTING);
     }
-    proxy.ifPresent(
-        httpProxy ->
-            messages.accept(
-                "The agent will use the proxy %s. Other commands need HTTPS_PROXY."
-                    .formatted(httpProxy)));
+    proxy.ifPresent(httpProxy ->
+        messages.accept(
+            "The agent will use the proxy %s. Other commands need HTTPS_PROXY."
+                .formatted(httpProxy)));
   }
 
   private String checkDirectKafka() throws IOException {

@@ -148,16 +148,15 @@ record JoinClient(
     String encodedRing =
         joined
             .keyRing()
-            .orElseThrow(
-                () ->
-                    CommandFailure.refused("the server no longer has the keys for this line")
-                        .with(
-                            Remedy.of(
-                                "for a new line, run at the head office",
-                                "region add",
-                                joined.region(),
-                                "--recovery-key",
-                                "KEYFILE")));
+            .orElseThrow(() ->
+                CommandFailure.refused("the server no longer has the keys for this line")
+                    .with(
+                        Remedy.of(
+                            "for a new line, run at the head office",
+                            "region add",
+                            joined.region(),
+                            "--recovery-key",
+                            "KEYFILE")));
     return ForwardCompatibleJson.read(
         SealedBackup.decode("the region's key ring", encodedRing)
             .content(oneTimeKey, oneTimeKey.publicHalf().headOffice()),

@@ -203,11 +203,10 @@ public final class JoinCommand extends Subcommand {
     }
     oneTimeKey = RecoveryKey.findInToken(text);
     return JoinToken.parse(oneTimeKey.map(key -> text.replace(key.tokenSuffix(), "")).orElse(text))
-        .orElseThrow(
-            () ->
-                CommandFailure.usage(
-                    "--token: is not a join token; copy the whole line of 'sealift region add'"
-                        + " again"));
+        .orElseThrow(() ->
+            CommandFailure.usage(
+                "--token: is not a join token; copy the whole line of 'sealift region add'"
+                    + " again"));
   }
 
   private void fetchCertificate(URI server, JoinToken token, Path directory)

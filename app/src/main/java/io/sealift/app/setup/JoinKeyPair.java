@@ -51,7 +51,7 @@ record JoinKeyPair(RoleCertificateFiles certificateFiles, TlsCertificate key) {
     AtomicFile.writePrivate(
         certificateFiles.directory().resolve(FILE), Pem.of(key.key()) + Pem.of(key.chain()));
     TlsCertificate signed = client.requestCertificate();
-    boolean unused = certificateFiles.writeAuthorities(client.authorities());
+    var _ = certificateFiles.writeAuthorities(client.authorities());
     certificateFiles.write(signed);
   }
 }

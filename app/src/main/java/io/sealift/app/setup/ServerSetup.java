@@ -382,6 +382,6 @@ public record ServerSetup(
     } else {
       certificates.issue(role, principal, Principals.hosts(principal, Principals.agent(region)));
     }
-    boolean unused = role.writeAuthorities(certificates.authorities());
+    var _ = role.writeAuthorities(certificates.authorities());
   }
 }

@@ -59,10 +59,8 @@ record SiteLoginStore(
       throws IOException, CommandFailure {
     Path directory =
         SavedContexts.directory(environment)
-            .orElseThrow(
-                () ->
-                    CommandFailure.usage(
-                        "HOME is not set: set it, because 'join' saves a login there"))
+            .orElseThrow(() ->
+                CommandFailure.usage("HOME is not set: set it, because 'join' saves a login there"))
             .resolve("joined")
             .toAbsolutePath();
     RootPathChecks.requireOnlyRoot(directory, "HOME", "use sudo -H or sudo -i");
@@ -107,11 +105,10 @@ record SiteLoginStore(
     Files.deleteIfExists(pendingSecretFile());
     previousKey
         .filter(old -> !old.equals(key))
-        .ifPresent(
-            old ->
-                lines.accept(
-                    "A new access key replaces %s from the earlier join. Repeat each 'image follow' that uses it."
-                        .formatted(old.id())));
+        .ifPresent(old ->
+            lines.accept(
+                "A new access key replaces %s from the earlier join. Repeat each 'image follow' that uses it."
+                    .formatted(old.id())));
     return settings;
   }
 
@@ -122,7 +119,7 @@ record SiteLoginStore(
   void updateServerAddress(URI server) throws IOException, CommandFailure {
     Optional<AccessKey> key = savedAccessKey();
     if (key.isPresent()) {
-      ClientSettings unused = write(server, key.get());
+      var _ = write(server, key.get());
     }
   }
 
@@ -135,12 +132,10 @@ record SiteLoginStore(
         SavedContexts.of(environment).current().filter(current -> !current.equals(name));
     new ClusterFinder(environment)
         .overrideWarning(name)
-        .or(
-            () ->
-                otherContext.map(
-                    current ->
-                        "Here, commands still use context '%s', unless you add --context %s."
-                            .formatted(current, name)))
+        .or(() ->
+            otherContext.map(current ->
+                "Here, commands still use context '%s', unless you add --context %s."
+                    .formatted(current, name)))
         .ifPresent(lines);
   }
 
@@ -157,7 +152,7 @@ record SiteLoginStore(
     RetryLoop retries = new RetryLoop(SystemRuntime.INSTANCE, Backoff.REQUEST, SITE_TIMEOUT);
     while (true) {
       try {
-        String unused = router.askOnlySite(region, SiteClient::check);
+        String _ = router.askOnlySite(region, SiteClient::check);
         return;
       } catch (IOException e) {
         if (retries.isTimedOut()) {
@@ -181,9 +176,8 @@ record SiteLoginStore(
     }
     return contexts.entrySet().stream()
         .filter(entry -> entry.getKey().matches(Pattern.quote(region) + "(-[0-9]+)?"))
-        .filter(
-            entry ->
-                authorities.toString().equals(entry.getValue().get(ClientSettings.AUTHORITIES)))
+        .filter(entry ->
+            authorities.toString().equals(entry.getValue().get(ClientSettings.AUTHORITIES)))
         .map(Map.Entry::getKey)
         .findFirst()
         .orElse(freeName);

@@ -89,17 +89,16 @@ public record StoreSetup(MachineLayout layout, SettingsFile agent, StoreSettings
           saved.isNew()
               ? Optional.empty()
               : Optional.of(new StoreAndKeySettings(saved.storeAndKeys()));
-      return change.runCheck(
-          settings -> {
-            settings.check(new RegionId(agent.get(SettingsFile.REGION)), agentCount);
-            if (old.isPresent()) {
-              settings.requireStoreOf(
-                  old.get(),
-                  Path.of(saved.get(SettingsFile.STORE)),
-                  Path.of(agent.get(SettingsFile.STORE)));
-            }
-            return extraCheck.run(settings);
-          });
+      return change.runCheck(settings -> {
+        settings.check(new RegionId(agent.get(SettingsFile.REGION)), agentCount);
+        if (old.isPresent()) {
+          settings.requireStoreOf(
+              old.get(),
+              Path.of(saved.get(SettingsFile.STORE)),
+              Path.of(agent.get(SettingsFile.STORE)));
+        }
+        return extraCheck.run(settings);
+      });
     } catch (ConfigException e) {
       throw usageError(e);
     }

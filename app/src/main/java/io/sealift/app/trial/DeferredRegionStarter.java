@@ -56,12 +56,11 @@ final class DeferredRegionStarter implements AutoCloseable {
    */
   boolean canStartNow(RegionStart start) {
     Future<?> notice =
-        executor.submit(
-            () -> {
-              TimeUnit.SECONDS.sleep(NOTICE_DELAY_SECONDS);
-              notices.accept("waiting for the servers of region " + start.region());
-              return true;
-            });
+        executor.submit(() -> {
+          TimeUnit.SECONDS.sleep(NOTICE_DELAY_SECONDS);
+          notices.accept("waiting for the servers of region " + start.region());
+          return true;
+        });
     try {
       Optional<String> problem = serverProblem(start);
       if (problem.isPresent()) {

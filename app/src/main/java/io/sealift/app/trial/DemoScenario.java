@@ -134,12 +134,11 @@ final class DemoScenario {
 
   private static List<Copy> copies(VersionJson version) {
     return version.regions().stream()
-        .map(
-            copy ->
-                new Copy(
-                    copy.region().value(),
-                    copy.bytesTotal().orElse(0L),
-                    copy.bytesTransferred().orElse(0L)))
+        .map(copy ->
+            new Copy(
+                copy.region().value(),
+                copy.bytesTotal().orElse(0L),
+                copy.bytesTransferred().orElse(0L)))
         .toList();
   }
 

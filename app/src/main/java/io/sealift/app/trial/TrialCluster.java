@@ -270,10 +270,8 @@ public final class TrialCluster implements AutoCloseable {
       regionStarts.add(
           () -> ParallelTasks.run(starter.canStartNow(start) ? agentStarts : List.of()));
     }
-    resources.push(
-        () ->
-            ParallelTasks.run(
-                agents.values().stream().<Runnable>map(agent -> agent::close).toList()));
+    resources.push(() ->
+        ParallelTasks.run(agents.values().stream().<Runnable>map(agent -> agent::close).toList()));
     // Cancel the deferred agent starts before closing the running agents, so that no agent starts
     // during the shutdown.
     resources.push(starter);

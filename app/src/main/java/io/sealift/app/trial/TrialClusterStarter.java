@@ -116,7 +116,7 @@ final class TrialClusterStarter {
     try {
       cluster.awaitAgents();
       if (userEnvironment.isPresent()) {
-        var unused =
+        var _ =
             new KnownSitesCache(
                     new ApiClient(cluster.login(), TrialCluster.TIMEOUT), userEnvironment.get())
                 .refresh();

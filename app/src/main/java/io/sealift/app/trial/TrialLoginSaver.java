@@ -79,11 +79,10 @@ final class TrialLoginSaver {
       contexts
           .current()
           .filter(previous -> !previous.equals(name))
-          .ifPresent(
-              previous ->
-                  notices.accept(
-                      "commands now use this cluster (context %s) in place of %s; to go back: %s"
-                          .formatted(name, previous, hints.command("context use", previous))));
+          .ifPresent(previous ->
+              notices.accept(
+                  "commands now use this cluster (context %s) in place of %s; to go back: %s"
+                      .formatted(name, previous, hints.command("context use", previous))));
     } catch (IOException | CommandFailure e) {
       context = Optional.empty();
       notices.accept(

@@ -200,7 +200,7 @@ final class TrialSiteConfigurer {
     }
     // Test S3 and Vault only for changed settings, or one outage would stop the whole start.
     if (!overrides.isEmpty()) {
-      store.check(settings.agentsPerRegion(), unused -> true);
+      store.check(settings.agentsPerRegion(), _ -> true);
     }
     storeSetups.put(region, store);
   }

@@ -46,7 +46,7 @@ class BrokerConnectionLimiterTest {
     open.add(new Socket(server.socket().getInetAddress(), port, InetAddress.getByName(from), 0));
     SocketChannel accepted = server.accept();
     open.add(accepted);
-    var unused =
+    var _ =
         limiter.register(
             accepted.configureBlocking(false).register(selector, SelectionKey.OP_READ));
     return accepted.socket();
@@ -62,7 +62,7 @@ class BrokerConnectionLimiterTest {
     Socket known = accept(limiter, "127.0.9.1");
 
     for (int number = 0; number < 600; number++) {
-      Socket unused = accept(limiter, "127.1.%d.%d".formatted(number / 200, 1 + number % 200));
+      var _ = accept(limiter, "127.1.%d.%d".formatted(number / 200, 1 + number % 200));
     }
 
     assertThat(known.isInputShutdown()).isFalse();

@@ -167,13 +167,12 @@ class DoctorCommandTest {
       int port =
           vertx
               .createHttpServer()
-              .requestHandler(
-                  request ->
-                      request
-                          .response()
-                          .setStatusCode(status)
-                          .putHeader("Proxy-Authenticate", scheme)
-                          .end())
+              .requestHandler(request ->
+                  request
+                      .response()
+                      .setStatusCode(status)
+                      .putHeader("Proxy-Authenticate", scheme)
+                      .end())
               .listen(0)
               .await()
               .actualPort();

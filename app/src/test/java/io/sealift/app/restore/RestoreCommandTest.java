@@ -129,12 +129,11 @@ class RestoreCommandTest {
                 + " it is outdated");
     assertThat(home.resolve("backups").toFile().listFiles())
         .singleElement()
-        .satisfies(
-            file -> {
-              assertThat(Files.readString(file.toPath(), StandardCharsets.ISO_8859_1))
-                  .doesNotContain(password, "south");
-              assertThat(Directories.isOpenToOthers(file.toPath())).isFalse();
-            });
+        .satisfies(file -> {
+          assertThat(Files.readString(file.toPath(), StandardCharsets.ISO_8859_1))
+              .doesNotContain(password, "south");
+          assertThat(Directories.isOpenToOthers(file.toPath())).isFalse();
+        });
   }
 
   @Test

@@ -81,14 +81,13 @@ class HeadOfficeRouteTest {
                     .setSsl(true)
                     .setKeyCertOptions(KeyCertOptions.wrap(own.keyManagers())))
             .connectionHandler(ConnectionGuard::installHandlers)
-            .requestHandler(
-                request -> {
-                  if (passesWebSockets) {
-                    tunnels.handle(request);
-                  } else {
-                    request.response().setStatusCode(400).end();
-                  }
-                })
+            .requestHandler(request -> {
+              if (passesWebSockets) {
+                tunnels.handle(request);
+              } else {
+                request.response().setStatusCode(400).end();
+              }
+            })
             .listen(0)
             .await()
             .actualPort();
@@ -162,7 +161,7 @@ class HeadOfficeRouteTest {
   void anOwnKafkaOnLocalhostCountsAsAnotherPort() throws Exception {
     String own = "localhost:" + kafka.getLocalPort();
 
-    var unused = forwarding(FreePortFinder.any(), Map.of(SettingsFile.KAFKA, own));
+    var _ = forwarding(FreePortFinder.any(), Map.of(SettingsFile.KAFKA, own));
 
     assertThat(notes).endsWith("It also needs Kafka at " + own + ".");
   }

@@ -69,12 +69,11 @@ class TrialSiteConfigurerTest {
     init.addAll(List.of("--host=127.0.0.1", "--region=b"));
     for (Path file : Role.filesIn(site)) {
       Role.read(file)
-          .forEach(
-              (name, value) -> {
-                if (name.toString().matches(".*([.-]port|bind-host)")) {
-                  init.add("--set=%s=%s".formatted(name, value));
-                }
-              });
+          .forEach((name, value) -> {
+            if (name.toString().matches(".*([.-]port|bind-host)")) {
+              init.add("--set=%s=%s".formatted(name, value));
+            }
+          });
     }
 
     assertThat(

@@ -33,11 +33,10 @@ public final class RecoveryKeyOption {
    */
   public RecoveryKey require(InputStream input) throws IOException, CommandFailure {
     return read(input)
-        .orElseThrow(
-            () ->
-                CommandFailure.usage(
-                    "--recovery-key: is missing; name a file with the key that 'server init' has"
-                        + " printed"));
+        .orElseThrow(() ->
+            CommandFailure.usage(
+                "--recovery-key: is missing; name a file with the key that 'server init' has"
+                    + " printed"));
   }
 
   /**
@@ -67,11 +66,10 @@ public final class RecoveryKeyOption {
       }
       return Optional.of(
           RecoveryKey.findIn(text.toString())
-              .orElseThrow(
-                  () ->
-                      CommandFailure.usage(
-                          "--recovery-key: %s has no recovery key, or one with a typo; a key is %s and 68 digits and letters"
-                              .formatted(file, RecoveryKey.PREFIX))));
+              .orElseThrow(() ->
+                  CommandFailure.usage(
+                      "--recovery-key: %s has no recovery key, or one with a typo; a key is %s and 68 digits and letters"
+                          .formatted(file, RecoveryKey.PREFIX))));
     }
   }
 }

@@ -159,10 +159,9 @@ public abstract class AbstractJobWatchingCommand extends ClientCommand {
   private void explainSmallSaving(JobJson job) {
     boolean sentMost =
         job.targets().stream()
-            .anyMatch(
-                target ->
-                    target.state().is(TargetStateName.AVAILABLE)
-                        && 2 * target.bytesTransferred().orElse(0L) > target.bytesTotal());
+            .anyMatch(target ->
+                target.state().is(TargetStateName.AVAILABLE)
+                    && 2 * target.bytesTransferred().orElse(0L) > target.bytesTotal());
     if (isInteractive() && job.version().orElse(0) > 1 && sentMost) {
       printNote(
           "on a fast link, a copy without a rule gets no patch; --transfer compact may send less");

@@ -76,11 +76,10 @@ public abstract class ClientCommand extends InterruptibleCommand {
     List<Optional<String>> owners =
         spec().positionalParameters().stream()
             .flatMap(parameter -> parameter.originalStringValues().stream())
-            .map(
-                text ->
-                    ImageName.parse(text)
-                        .flatMap(ImageName::account)
-                        .filter(ClientCommand::isValidAccountId))
+            .map(text ->
+                ImageName.parse(text)
+                    .flatMap(ImageName::account)
+                    .filter(ClientCommand::isValidAccountId))
             .distinct()
             .toList();
     if (owners.size() != 1 || owners.get(0).isEmpty() || administratorAccount(client).isEmpty()) {
@@ -155,7 +154,7 @@ public abstract class ClientCommand extends InterruptibleCommand {
 
   private static boolean isValidAccountId(String text) {
     try {
-      var unused = new AccountId(text);
+      var _ = new AccountId(text);
       return true;
     } catch (IllegalArgumentException e) {
       return false;

@@ -83,9 +83,8 @@ public record FieldToOptionMapper(ParseResult parsed) {
     List<String> targets = parsed.matchedOptionValue(TARGETS_OPTION, List.of());
     // 'image replicate' sends no target for "--to all", so the error's index does not count it.
     return targets.stream()
-        .filter(
-            target ->
-                !target.matches("all(=.*)?") || !parsed.commandSpec().name().equals("replicate"))
+        .filter(target ->
+            !target.matches("all(=.*)?") || !parsed.commandSpec().name().equals("replicate"))
         .skip(index)
         .findFirst()
         .orElse("");

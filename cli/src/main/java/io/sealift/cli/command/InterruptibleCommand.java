@@ -133,11 +133,10 @@ public abstract class InterruptibleCommand extends Subcommand {
    * command waits.
    */
   private void printToStderr(String line) {
-    display.printAbove(
-        () -> {
-          err().println(TextSanitizer.printable(line));
-          err().flush();
-        });
+    display.printAbove(() -> {
+      err().println(TextSanitizer.printable(line));
+      err().flush();
+    });
   }
 
   /** Suggests the next command to a person at a terminal. */

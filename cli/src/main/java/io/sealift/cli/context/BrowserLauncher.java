@@ -59,11 +59,8 @@ record BrowserLauncher(Map<String, String> environment) {
       return variable("BROWSER").or(() -> Optional.of("open"));
     }
     return variable("BROWSER")
-        .or(
-            () ->
-                variable("DISPLAY")
-                    .or(() -> variable("WAYLAND_DISPLAY"))
-                    .map(display -> "xdg-open"));
+        .or(() ->
+            variable("DISPLAY").or(() -> variable("WAYLAND_DISPLAY")).map(display -> "xdg-open"));
   }
 
   private Optional<String> variable(String name) {

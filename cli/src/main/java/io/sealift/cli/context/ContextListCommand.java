@@ -25,14 +25,13 @@ public final class ContextListCommand extends Subcommand {
     List<List<String>> rows = new ArrayList<>();
     contexts
         .all()
-        .forEach(
-            (name, variables) -> {
-              boolean isCurrent = contexts.current().filter(name::equals).isPresent();
-              String endpoint = variables.getOrDefault(ClientSettings.ENDPOINT, "");
-              String accessKey = variables.getOrDefault(ClientSettings.ACCESS_KEY_ID, "");
-              entries.add(new Entry(name, isCurrent, endpoint, accessKey));
-              rows.add(List.of((isCurrent ? "* " : "  ") + name, endpoint, accessKey));
-            });
+        .forEach((name, variables) -> {
+          boolean isCurrent = contexts.current().filter(name::equals).isPresent();
+          String endpoint = variables.getOrDefault(ClientSettings.ENDPOINT, "");
+          String accessKey = variables.getOrDefault(ClientSettings.ACCESS_KEY_ID, "");
+          entries.add(new Entry(name, isCurrent, endpoint, accessKey));
+          rows.add(List.of((isCurrent ? "* " : "  ") + name, endpoint, accessKey));
+        });
     commandOutput.result(Map.of("contexts", entries));
     if (rows.isEmpty()) {
       commandOutput.line("No saved clusters. To save one: " + hints().command("login"));

@@ -91,14 +91,11 @@ public final class LoginCommand extends Subcommand {
     new ClusterFinder(environment()).overrideWarning(name).ifPresent(commandOutput::line);
     session
         .scope()
-        .ifPresent(
-            scope ->
-                commandOutput.line("This access key may only %s.".formatted(scope.describe())));
-    replacedKeyId.ifPresent(
-        id ->
-            commandOutput.line(
-                "It replaces access key %s. With --context, you can save several keys."
-                    .formatted(id)));
+        .ifPresent(scope ->
+            commandOutput.line("This access key may only %s.".formatted(scope.describe())));
+    replacedKeyId.ifPresent(id ->
+        commandOutput.line(
+            "It replaces access key %s. With --context, you can save several keys.".formatted(id)));
   }
 
   private ClientSettings settings() throws IOException, InterruptedException, CommandFailure {
@@ -135,7 +132,7 @@ public final class LoginCommand extends Subcommand {
             ? Optional.of(new ClusterSocketFactory(Pem.certificates(authoritiesFile.get())))
             : Optional.empty();
     try {
-      SiteApi.StatusJson unused =
+      var _ =
           ApiClient.anonymous(endpoint, socketFactory, Duration.ZERO)
               .withProxyOf(environment())
               .call(SiteApi.LIVE);

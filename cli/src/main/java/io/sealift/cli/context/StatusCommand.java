@@ -138,11 +138,10 @@ public final class StatusCommand extends ClientCommand {
           .filter(versions -> versions.owner().equals(job.account()))
           .flatMap(versions -> versions.versions().stream())
           .filter(version -> job.version().equals(Optional.of(version.version())))
-          .forEach(
-              version ->
-                  screen.printRow(
-                      "Copies    %s is in %s"
-                          .formatted(ImageNames.version(job), RegionProgress.summary(version))));
+          .forEach(version ->
+              screen.printRow(
+                  "Copies    %s is in %s"
+                      .formatted(ImageNames.version(job), RegionProgress.summary(version))));
     }
   }
 
@@ -199,9 +198,8 @@ public final class StatusCommand extends ClientCommand {
             + region
                 .lastSeenAt()
                 .filter(lastSeenAt -> region.agents() == 0)
-                .map(
-                    lastSeenAt ->
-                        " (seen %s)".formatted(QuantityFormat.age(lastSeenAt, Instant.now())))
+                .map(lastSeenAt ->
+                    " (seen %s)".formatted(QuantityFormat.age(lastSeenAt, Instant.now())))
                 .orElse(""),
         String.valueOf(region.running()),
         RegionHealthText.store(region),

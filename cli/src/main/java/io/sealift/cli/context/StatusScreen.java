@@ -90,18 +90,15 @@ final class StatusScreen {
         "; no contact with ",
         offline.stream().filter(region -> !reconnecting.contains(region)).toList());
     regions.stream()
-        .filter(
-            region ->
-                region.agents() > 0
-                    && !region.storeMissing()
-                    && region.storeFreeBytes() != StoreStatus.UNLIMITED_BYTES)
+        .filter(region ->
+            region.agents() > 0
+                && !region.storeMissing()
+                && region.storeFreeBytes() != StoreStatus.UNLIMITED_BYTES)
         .min(Comparator.comparingLong(RegionJson::storeFreeBytes))
-        .ifPresent(
-            fullest ->
-                printRow(
-                    "Space     least at %s: %s free"
-                        .formatted(
-                            fullest.region(), QuantityFormat.bytes(fullest.storeFreeBytes()))));
+        .ifPresent(fullest ->
+            printRow(
+                "Space     least at %s: %s free"
+                    .formatted(fullest.region(), QuantityFormat.bytes(fullest.storeFreeBytes()))));
   }
 
   private static List<RegionId> regionIds(List<RegionJson> regions, Predicate<RegionJson> filter) {
@@ -173,9 +170,8 @@ final class StatusScreen {
     List<Problem> sorted = new ArrayList<>();
     List<Problem> repeated = new ArrayList<>();
     Set<String> seenKinds = new HashSet<>();
-    problems.forEach(
-        problem ->
-            (seenKinds.add(problem.code() + problem.severity()) ? sorted : repeated).add(problem));
+    problems.forEach(problem ->
+        (seenKinds.add(problem.code() + problem.severity()) ? sorted : repeated).add(problem));
     sorted.addAll(repeated);
     sorted.sort(Comparator.comparing(problem -> !problem.needsPerson()));
     return sorted;

@@ -19,7 +19,6 @@ import picocli.CommandLine.Spec;
 
 /** The parts of {@code --help} that all commands share: groups, variables, examples, exit codes. */
 public final class CommandHelp {
-  private static final String ROW_FORMAT = "  %-26s %s";
   private static final String SHORT_LIST_SECTION = "shortList";
   private static final int NAME_COLUMNS = 16;
 
@@ -110,7 +109,7 @@ public final class CommandHelp {
     List<String> lines = new ArrayList<>();
     if (spec.parent() == null) {
       lines.addAll(List.of("", "Environment:"));
-      VARIABLES.forEach((name, meaning) -> lines.add(ROW_FORMAT.formatted(name, meaning)));
+      VARIABLES.forEach((name, meaning) -> lines.add("  %-26s %s".formatted(name, meaning)));
     } else if (spec.optionsMap().containsKey("--context")
         && spec.optionsMap().containsKey("--dir")) {
       lines.addAll(

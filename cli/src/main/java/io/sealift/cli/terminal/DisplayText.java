@@ -47,14 +47,13 @@ public final class DisplayText {
   public static String state(JobJson job) {
     List<TargetJson> open =
         job.targets().stream()
-            .filter(
-                target ->
-                    !target
-                        .state()
-                        .isAnyOf(
-                            TargetStateName.AVAILABLE,
-                            TargetStateName.CANCELLED,
-                            TargetStateName.CREATE_FAILED))
+            .filter(target ->
+                !target
+                    .state()
+                    .isAnyOf(
+                        TargetStateName.AVAILABLE,
+                        TargetStateName.CANCELLED,
+                        TargetStateName.CREATE_FAILED))
             .toList();
     boolean areAllListed =
         job.group()

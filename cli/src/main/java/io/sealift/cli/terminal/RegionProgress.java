@@ -62,13 +62,12 @@ public record RegionProgress(RegionId region, Stage stage, int percent) {
   public static String summary(JobJson job) {
     return summary(
         job.targets().stream()
-            .map(
-                target ->
-                    of(
-                        target.region(),
-                        target.state(),
-                        target.waitingReason().isPresent(),
-                        target.progress()))
+            .map(target ->
+                of(
+                    target.region(),
+                    target.state(),
+                    target.waitingReason().isPresent(),
+                    target.progress()))
             .toList());
   }
 
@@ -97,11 +96,8 @@ public record RegionProgress(RegionId region, Stage stage, int percent) {
       // Without the region's own name, the same cause at many sites makes one line.
       String regionPattern = "\\bregion " + copy.region() + "(?![\\w-])";
       copy.reason()
-          .map(
-              reason ->
-                  ShortList.isLong(copies)
-                      ? reason.replaceAll(regionPattern, "the region")
-                      : reason)
+          .map(reason ->
+              ShortList.isLong(copies) ? reason.replaceAll(regionPattern, "the region") : reason)
           .map(reason -> hints.appendRemedy(reason, copy.remedy()))
           .ifPresent(
               text -> regions.computeIfAbsent(text, key -> new ArrayList<>()).add(copy.region()));

@@ -174,11 +174,10 @@ public final class ResourceDetailFormatter {
         .filter(target -> target.failure().or(target::waitingReason).isPresent())
         .sorted(Comparator.comparing(target -> target.failure().isEmpty()))
         .limit(ShortList.MAX_LISTED)
-        .forEach(
-            target ->
-                add(
-                    "  " + target.region(),
-                    target.failure().or(target::waitingReason).map(FailureJson::message)));
+        .forEach(target ->
+            add(
+                "  " + target.region(),
+                target.failure().or(target::waitingReason).map(FailureJson::message)));
     return add("Targets", "--json shows each");
   }
 
@@ -247,20 +246,18 @@ public final class ResourceDetailFormatter {
   public List<String> lines(Instant now) {
     int width = values.keySet().stream().mapToInt(String::length).max().orElse(0);
     List<String> lines = new ArrayList<>();
-    values.forEach(
-        (label, value) ->
-            lines.add(label + " ".repeat(width - label.length() + 2) + formatValue(value, now)));
-    lists.forEach(
-        (label, items) -> {
-          lines.add(label);
-          for (ResourceDetailFormatter formatter : items) {
-            String prefix = "  - ";
-            for (String line : formatter.lines(now)) {
-              lines.add(prefix + line);
-              prefix = "    ";
-            }
-          }
-        });
+    values.forEach((label, value) ->
+        lines.add(label + " ".repeat(width - label.length() + 2) + formatValue(value, now)));
+    lists.forEach((label, items) -> {
+      lines.add(label);
+      for (ResourceDetailFormatter formatter : items) {
+        String prefix = "  - ";
+        for (String line : formatter.lines(now)) {
+          lines.add(prefix + line);
+          prefix = "    ";
+        }
+      }
+    });
     return lines;
   }
 

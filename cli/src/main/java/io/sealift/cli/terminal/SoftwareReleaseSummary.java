@@ -67,20 +67,19 @@ public final class SoftwareReleaseSummary {
    */
   private List<String> formatOtherReleases(String format, int columns) {
     List<String> lines = new ArrayList<>();
-    machinesByOtherRelease.forEach(
-        (release, machines) -> {
-          String prefix = format.formatted(release);
-          StringBuilder line = new StringBuilder(prefix);
-          for (String machine : machines) {
-            String item = " " + machine + ",";
-            if (line.length() > prefix.length() && line.length() + item.length() > columns) {
-              lines.add(line.toString());
-              line = new StringBuilder(" ".repeat(prefix.length()));
-            }
-            line.append(item);
-          }
-          lines.add(line.substring(0, line.length() - 1));
-        });
+    machinesByOtherRelease.forEach((release, machines) -> {
+      String prefix = format.formatted(release);
+      StringBuilder line = new StringBuilder(prefix);
+      for (String machine : machines) {
+        String item = " " + machine + ",";
+        if (line.length() > prefix.length() && line.length() + item.length() > columns) {
+          lines.add(line.toString());
+          line = new StringBuilder(" ".repeat(prefix.length()));
+        }
+        line.append(item);
+      }
+      lines.add(line.substring(0, line.length() - 1));
+    });
     return lines;
   }
 }

@@ -7,7 +7,7 @@ import java.util.List;
 
 /**
  * Reports the state of a service to systemd, and does nothing if systemd has not started this
- * process. Runs {@code systemd-notify}, because Java 17 has no Unix datagram sockets. So units need
+ * process. Runs {@code systemd-notify}, because Java has no Unix datagram sockets. So units need
  * {@code NotifyAccess=all}.
  */
 public final class SystemdNotifier {

@@ -48,7 +48,7 @@ public record TerminalTable(List<String> header, List<List<String>> rows) {
           selectColumns(
                   IntStream.concat(keyColumns(), IntStream.range(fittingColumns, header.size())))
               .lines(columns));
-      return lines;
+      return List.copyOf(lines);
     }
     int[] widths = widthsFor(columns);
     return Stream.concat(Stream.of(header), rows.stream())
@@ -74,9 +74,8 @@ public record TerminalTable(List<String> header, List<List<String>> rows) {
     return IntStream.concat(
         IntStream.of(0),
         IntStream.range(0, header.size())
-            .filter(
-                column ->
-                    Set.copyOf(selectColumns(IntStream.of(0, column)).rows).size() == rows.size())
+            .filter(column ->
+                Set.copyOf(selectColumns(IntStream.of(0, column)).rows).size() == rows.size())
             .limit(1));
   }
 

@@ -16,10 +16,9 @@ public final class TimeLimit implements AutoCloseable {
 
   /** Starts the timer. If {@code limit} is empty, the timer never expires. */
   public TimeLimit(Optional<Duration> limit) {
-    limit.ifPresent(
-        timeout ->
-            CompletableFuture.delayedExecutor(timeout.toMillis(), TimeUnit.MILLISECONDS)
-                .execute(this::expire));
+    limit.ifPresent(timeout ->
+        CompletableFuture.delayedExecutor(timeout.toMillis(), TimeUnit.MILLISECONDS)
+            .execute(this::expire));
   }
 
   private synchronized void expire() {

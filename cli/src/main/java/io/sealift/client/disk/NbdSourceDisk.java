@@ -113,14 +113,13 @@ public final class NbdSourceDisk implements LocalDisk {
   private <T> T runOnIoThread(Callable<T> task, Duration timeout)
       throws LocalFileException, InterruptedException {
     Future<T> result =
-        ioExecutor.submit(
-            () -> {
-              try {
-                return task.call();
-              } catch (IOException e) {
-                throw fail(e);
-              }
-            });
+        ioExecutor.submit(() -> {
+          try {
+            return task.call();
+          } catch (IOException e) {
+            throw fail(e);
+          }
+        });
     try {
       return result.get(timeout.toSeconds(), TimeUnit.SECONDS);
     } catch (ExecutionException e) {
@@ -220,12 +219,11 @@ public final class NbdSourceDisk implements LocalDisk {
   @Override
   public void close() throws IOException {
     try (channel) {
-      Future<?> unused =
-          ioExecutor.submit(
-              () -> {
-                client.disconnect();
-                return client;
-              });
+      Future<?> _ =
+          ioExecutor.submit(() -> {
+            client.disconnect();
+            return client;
+          });
       ioExecutor.shutdown();
       ioExecutor.awaitTermination(1, TimeUnit.SECONDS);
     } catch (InterruptedException e) {

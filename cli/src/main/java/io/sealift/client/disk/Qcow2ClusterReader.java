@@ -129,10 +129,9 @@ public final class Qcow2ClusterReader implements FileDisk.SparseFile {
     }
     isExact &= start >= sizeBytes;
     // A preallocated image maps holes of its file, which each search for data would pass again.
-    extents.removeIf(
-        extent ->
-            extent.compressedBytes() == 0
-                && file.nextData(extent.start() + extent.shift()) >= extent.end() + extent.shift());
+    extents.removeIf(extent ->
+        extent.compressedBytes() == 0
+            && file.nextData(extent.start() + extent.shift()) >= extent.end() + extent.shift());
   }
 
   /**

@@ -36,7 +36,7 @@ public final class VerifiedFile implements LocalDisk {
   public VerifiedFile(DiskFile file, InputStream content, ObjIntConsumer<byte[]> reader)
       throws IOException {
     this.file = file;
-    this.hashes = new long[(int) ((file.sizeBytes() + CHUNK_BYTES - 1) / CHUNK_BYTES)];
+    this.hashes = new long[(int) Math.ceilDiv(file.sizeBytes(), CHUNK_BYTES)];
     byte[] chunk = new byte[CHUNK_BYTES];
     for (int number = 0; number < hashes.length; number++) {
       int length = content.readNBytes(chunk, 0, chunk.length);

@@ -45,11 +45,10 @@ final class PartialDownload implements AutoCloseable {
     Optional<State> savedState =
         stateFile
             .readOrEmpty()
-            .filter(
-                state ->
-                    state.checksum().equals(checksum)
-                        && state.bytes() > 0
-                        && state.bytes() <= file.toFile().length());
+            .filter(state ->
+                state.checksum().equals(checksum)
+                    && state.bytes() > 0
+                    && state.bytes() <= file.toFile().length());
     if (savedState.isPresent()) {
       validator = savedState.get().validator();
       total = savedState.get().total();

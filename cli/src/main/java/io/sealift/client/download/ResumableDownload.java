@@ -124,7 +124,7 @@ public final class ResumableDownload implements AutoCloseable {
         new PartialDownload(file(), expectedChecksum.map(Checksum::toString).orElse(""))) {
       isResumed = partial.size() > 0;
       if (expectedChecksum.isEmpty() || partial.size() != partial.total()) {
-        long unused = client.withRetries(url, partial::size, () -> attempt(partial, display));
+        long _ = client.withRetries(url, partial::size, () -> attempt(partial, display));
       }
     } catch (UncheckedIOException e) {
       delete();

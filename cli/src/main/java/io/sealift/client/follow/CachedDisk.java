@@ -60,11 +60,10 @@ record CachedDisk(Path qcow2, long sizeBytes) {
               .toList();
       ExportFileLayout layout = layoutOf.apply(dataBlocks);
       output.setLength(layout.sizeBytes());
-      layout.writeMetadata(
-          (bytes, position) -> {
-            output.seek(position);
-            output.write(bytes.array(), bytes.arrayOffset(), bytes.limit());
-          });
+      layout.writeMetadata((bytes, position) -> {
+        output.seek(position);
+        output.write(bytes.array(), bytes.arrayOffset(), bytes.limit());
+      });
       byte[] bytes = new byte[disk.geometry().blockSizeBytes()];
       for (BlockSet blocks : dataBlocks) {
         for (int block : blocks.numbers()) {

@@ -172,11 +172,9 @@ record DirectoryPlatform(ImageFollowConfig config) implements VmTemplatePlatform
     return versions().stream()
         .filter(version -> version.id().equals(template.id()))
         .findAny()
-        .orElseThrow(
-            () ->
-                new IOException(
-                    "%s was deleted from %s"
-                        .formatted(template.tag().numberedName(), directory())));
+        .orElseThrow(() ->
+            new IOException(
+                "%s was deleted from %s".formatted(template.tag().numberedName(), directory())));
   }
 
   /**
@@ -202,7 +200,7 @@ record DirectoryPlatform(ImageFollowConfig config) implements VmTemplatePlatform
 
   @Override
   public List<Template> list() throws IOException, CommandFailure {
-    var unused = hiddenDirectory();
+    var _ = hiddenDirectory();
     List<Template> templates = new ArrayList<>();
     for (StoredVersion version : versions()) {
       Map<Path, Path> links = links(version, true);
@@ -282,7 +280,7 @@ record DirectoryPlatform(ImageFollowConfig config) implements VmTemplatePlatform
       }
     }
     for (Path name : foreignNames) {
-      var unused = config.ownedTag(Optional.empty(), true, name.toString());
+      var _ = config.ownedTag(Optional.empty(), true, name.toString());
     }
   }
 

@@ -124,7 +124,7 @@ record GlancePlatform(ImageFollowConfig config, HostCommandRunner runner, UserMe
     if (config.bus().equals(Optional.of(DiskBus.SCSI))) {
       properties.put("hw_scsi_model", "virtio-scsi");
     }
-    properties.put("min_disk", Long.toString((template.sizeBytes() + GIB - 1) / GIB));
+    properties.put("min_disk", Long.toString(Math.ceilDiv(template.sizeBytes(), GIB)));
     properties.putAll(config.settings());
     // Without a chosen format, the cloud's import may convert the image into the one that its
     // storage needs.
@@ -143,7 +143,7 @@ record GlancePlatform(ImageFollowConfig config, HostCommandRunner runner, UserMe
       command.add("--import");
     }
     command.add(tag.numberedName());
-    var unused = runner.run(command);
+    var _ = runner.run(command);
     if (isImport) {
       glanceImport.await(id);
     }
@@ -185,7 +185,7 @@ record GlancePlatform(ImageFollowConfig config, HostCommandRunner runner, UserMe
   private void updateImage(String verb, List<String> options, Template template)
       throws IOException, InterruptedException {
     if (!options.isEmpty()) {
-      var unused =
+      var _ =
           runner.run(
               Stream.of(List.of("openstack", "image", verb), options, List.of(template.id()))
                   .flatMap(List::stream)

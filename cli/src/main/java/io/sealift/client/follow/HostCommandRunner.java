@@ -83,11 +83,10 @@ public record HostCommandRunner(
               .lines()
               .map(String::strip)
               .filter(line -> !line.isEmpty() && !line.startsWith("transferred "))
-              .map(
-                  line ->
-                      line.length() > QUOTED_LINE_CHARS
-                          ? line.substring(0, QUOTED_LINE_CHARS) + "..."
-                          : line)
+              .map(line ->
+                  line.length() > QUOTED_LINE_CHARS
+                      ? line.substring(0, QUOTED_LINE_CHARS) + "..."
+                      : line)
               .toList();
       return String.join(
           " | ", lines.subList(Math.max(0, lines.size() - QUOTED_LINES), lines.size()));

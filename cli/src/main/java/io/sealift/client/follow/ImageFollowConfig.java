@@ -124,7 +124,7 @@ public record ImageFollowConfig(
     if (trust.isPresent()) {
       Path file = Path.of(trust.get());
       RootPathChecks.requireOnlyRoot(file, "--trust", "copy it to a directory of root");
-      var unused = TrustedKeysFile.read(file).require(image, account, version);
+      var _ = TrustedKeysFile.read(file).require(image, account, version);
     }
   }
 

@@ -142,7 +142,7 @@ record IncusPlatform(ImageFollowConfig config, HostCommandRunner runner)
             + "="
             + (template.isUefi() ? UEFI_PROFILE : BIOS_PROFILE)
             + (template.isWindows() ? WINDOWS_SUFFIX : ""));
-    var unused = runner.run(command);
+    var _ = runner.run(command);
   }
 
   @Override
@@ -180,9 +180,8 @@ record IncusPlatform(ImageFollowConfig config, HostCommandRunner runner)
     List<String> profiles = new ArrayList<>(previous.profiles().orElse(List.of("default")));
     // Replace Sealift's old profile at the same list position, because later Incus profiles
     // override earlier ones.
-    profiles.replaceAll(
-        name ->
-            name.startsWith(BIOS_PROFILE) || name.startsWith(UEFI_PROFILE) ? sealiftProfile : name);
+    profiles.replaceAll(name ->
+        name.startsWith(BIOS_PROFILE) || name.startsWith(UEFI_PROFILE) ? sealiftProfile : name);
     profiles.add(sealiftProfile);
     // Parse text, not JSON: the field "public" is a Java keyword, so no record can declare it.
     boolean isPublic =

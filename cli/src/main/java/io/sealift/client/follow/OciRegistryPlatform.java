@@ -84,11 +84,9 @@ record OciRegistryPlatform(ImageFollowConfig followConfig, HostCommandRunner run
       followConfig
           .ownedTag(ownershipTag(tag), false, tag)
           .filter(ownershipTag -> tag.equals(Integer.toString(ownershipTag.version())))
-          .ifPresent(
-              ownershipTag ->
-                  templates.add(
-                      new Template(
-                          tag, ownershipTag, true, latest.equals(Optional.of(ownershipTag)))));
+          .ifPresent(ownershipTag ->
+              templates.add(
+                  new Template(tag, ownershipTag, true, latest.equals(Optional.of(ownershipTag)))));
     }
     return templates;
   }
@@ -108,7 +106,7 @@ record OciRegistryPlatform(ImageFollowConfig followConfig, HostCommandRunner run
     TemplateOwnershipTag ownershipTag = template.tag();
     String tag = Integer.toString(ownershipTag.version());
     if (tags().contains(tag)) {
-      var unused = followConfig.ownedTag(ownershipTag(tag), true, imageReference(tag));
+      var _ = followConfig.ownedTag(ownershipTag(tag), true, imageReference(tag));
     }
     List<Path> disks = files.write();
     Path scratchDirectory = TemplateDiskCache.createScratchDirectory(runner.directory());

@@ -48,13 +48,12 @@ record ProxmoxConfigReader(Path root) {
         String name = String.valueOf(file.getFileName());
         if (name.matches("[0-9]+\\.conf")) {
           read(file)
-              .map(
-                  text ->
-                      ProxmoxVm.parse(
-                          String.valueOf(node.getFileName()),
-                          name.substring(0, name.length() - CONFIG_SUFFIX.length()),
-                          text,
-                          Instant.ofEpochMilli(file.toFile().lastModified())))
+              .map(text ->
+                  ProxmoxVm.parse(
+                      String.valueOf(node.getFileName()),
+                      name.substring(0, name.length() - CONFIG_SUFFIX.length()),
+                      text,
+                      Instant.ofEpochMilli(file.toFile().lastModified())))
               .ifPresent(vms::add);
         }
       }
@@ -77,11 +76,10 @@ record ProxmoxConfigReader(Path root) {
     return read(root.resolve("user.cfg")).stream()
         .flatMap(String::lines)
         .map(line -> line.split(":", -1))
-        .filter(
-            fields ->
-                fields.length > 3
-                    && fields[0].equals("pool")
-                    && List.of(fields[3].split(",", -1)).contains(id))
+        .filter(fields ->
+            fields.length > 3
+                && fields[0].equals("pool")
+                && List.of(fields[3].split(",", -1)).contains(id))
         .map(fields -> fields[1])
         .findFirst();
   }

@@ -111,15 +111,12 @@ record ProxmoxPlatform(
         new ArrayList<>(vms.stream().filter(vm -> vm.node().equals(node)).toList());
     List<ProxmoxVm> otherNodeVms =
         vms.stream()
-            .filter(
-                vm ->
-                    !vm.node().equals(node)
-                        && (isOwn(vm)
-                            || (vm.isTemplate() && vm.option("name").equals(config.name()))))
-            .filter(
-                vm ->
-                    vm.volumes().isEmpty()
-                        || vm.volumes().values().stream().anyMatch(this::isOnStorage))
+            .filter(vm ->
+                !vm.node().equals(node)
+                    && (isOwn(vm) || (vm.isTemplate() && vm.option("name").equals(config.name()))))
+            .filter(vm ->
+                vm.volumes().isEmpty()
+                    || vm.volumes().values().stream().anyMatch(this::isOnStorage))
             .toList();
     if (!otherNodeVms.isEmpty() && isShared()) {
       visible.addAll(otherNodeVms);
@@ -283,7 +280,7 @@ record ProxmoxPlatform(
       drives.replaceAll(
           (slot, drive) -> drive.endsWith(":cloudinit") ? drive + ",format=raw" : drive);
     }
-    var unused = qm("set", id, drives);
+    var _ = qm("set", id, drives);
     // Verify the result: 'qm template' exits with 0 even if a disk's conversion fails.
     String reason = qm("template", id, Map.of()).reason();
     ProxmoxVm vm = configReader.vm(id);
@@ -453,7 +450,7 @@ record ProxmoxPlatform(
       throws IOException, InterruptedException {
     String configPath = "/nodes/%s/qemu/%s/config".formatted(vm.node(), vm.id());
     try {
-      var unused =
+      var _ =
           isLocal(vm)
               ? qm("set", vm.id(), options)
               : run(List.of("pvesh", "set", configPath), options);

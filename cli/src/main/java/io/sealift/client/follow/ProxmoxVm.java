@@ -99,14 +99,13 @@ record ProxmoxVm(
    */
   Map<String, String> volumes() {
     Map<String, String> volumes = new TreeMap<>();
-    options.forEach(
-        (name, value) -> {
-          if (DRIVE.matcher(name).matches()
-              && !value.contains("media=cdrom")
-              && !CLOUD_INIT.matcher(value).find()) {
-            volumes.put(name, value.split(",", -1)[0]);
-          }
-        });
+    options.forEach((name, value) -> {
+      if (DRIVE.matcher(name).matches()
+          && !value.contains("media=cdrom")
+          && !CLOUD_INIT.matcher(value).find()) {
+        volumes.put(name, value.split(",", -1)[0]);
+      }
+    });
     return volumes;
   }
 

@@ -80,7 +80,7 @@ public final class RollbackGuard {
       throws IOException {
     // Fail if the state file needs a newer Sealift release. Ignoring the file would let a site roll
     // this host back.
-    var unused = file.readUnlessDamaged();
+    var _ = file.readUnlessDamaged();
     DecisionSequenceNumber sequence = history.stamp();
     String offerText =
         "region %s offers %s:%d"
@@ -102,7 +102,7 @@ public final class RollbackGuard {
         templates.stream()
             .filter(Template::isCurrent)
             .map(Template::tag)
-            .max(Comparator.comparing(TemplateOwnershipTag::version));
+            .max(Comparator.comparingInt(TemplateOwnershipTag::version));
     int hostVersion = current.map(TemplateOwnershipTag::version).or(() -> lastVersion).orElse(0);
     if (hostVersion <= latest.image().version() || history.hasTakenBack(hostVersion)) {
       return true;
@@ -156,9 +156,8 @@ public final class RollbackGuard {
     Stream<DecisionSequenceNumber> tagSequences =
         templates.stream()
             .map(template -> template.tag().sequenceNumber())
-            .filter(
-                sequence ->
-                    overruledRange().map(range -> range.upTo().isBefore(sequence)).orElse(true));
+            .filter(sequence ->
+                overruledRange().map(range -> range.upTo().isBefore(sequence)).orElse(true));
     return Stream.concat(saved.map(Saved::newest).stream(), tagSequences)
         .max(Comparator.naturalOrder());
   }
@@ -172,11 +171,10 @@ public final class RollbackGuard {
     return Stream.concat(newest.stream(), overruledRange().map(OverruledRange::upTo).stream())
         .max(Comparator.naturalOrder())
         .filter(accepted::isBefore)
-        .map(
-            highest ->
-                highest.journal() == accepted.journal()
-                    ? new OverruledRange(accepted, highest)
-                    : new OverruledRange(endOfJournal(accepted), endOfJournal(highest)));
+        .map(highest ->
+            highest.journal() == accepted.journal()
+                ? new OverruledRange(accepted, highest)
+                : new OverruledRange(endOfJournal(accepted), endOfJournal(highest)));
   }
 
   private static DecisionSequenceNumber endOfJournal(DecisionSequenceNumber sequence) {

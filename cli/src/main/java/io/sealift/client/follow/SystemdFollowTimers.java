@@ -167,10 +167,9 @@ public final class SystemdFollowTimers {
     List<ImageFollowConfig> all = listIfReadable().stream().map(Saved::entry).toList();
     Stream<ImageFollowConfig> ofPatterns =
         all.stream()
-            .filter(
-                entry ->
-                    !ImagePattern.isPattern(image)
-                        && entry.pattern().filter(pattern -> pattern.matches(image)).isPresent())
+            .filter(entry ->
+                !ImagePattern.isPattern(image)
+                    && entry.pattern().filter(pattern -> pattern.matches(image)).isPresent())
             .flatMap(entry -> entry.forImage(image).stream())
             .filter(derived -> all.stream().noneMatch(entry -> entry.overrides(derived)));
     return Stream.concat(
@@ -209,7 +208,7 @@ public final class SystemdFollowTimers {
         ClientStateFileCodec.file(SETTINGS_DIRECTORY.resolve(config.id() + ".json"), Saved.class);
     // This read throws if the file needs a newer Sealift release, so such a timer is never
     // overwritten.
-    var unused = settingsFile.readUnlessDamaged();
+    var _ = settingsFile.readUnlessDamaged();
     AtomicFile.writePrivate(
         SETTINGS_DIRECTORY.resolve(config.id() + ".sh"), script(variables, command));
     settingsFile.write(new Saved(config, runner.directory().toString(), Optional.of(variables)));
@@ -234,9 +233,8 @@ public final class SystemdFollowTimers {
 
   private static String script(Map<String, String> variables, List<String> command) {
     StringBuilder script = new StringBuilder("# Written by 'sealift image follow'.\n");
-    variables.forEach(
-        (name, value) ->
-            script.append("export %s=%s%n".formatted(name, ShellQuoting.quoted(value))));
+    variables.forEach((name, value) ->
+        script.append("export %s=%s%n".formatted(name, ShellQuoting.quoted(value))));
     return script
         + command.stream()
             .map(ShellQuoting::quoted)
@@ -324,10 +322,9 @@ public final class SystemdFollowTimers {
         + (isDirectory ? "CapabilityBoundingSet=CAP_DAC_OVERRIDE\n" : "")
         + writable
             .filter(path -> path.startsWith("/"))
-            .map(
-                path ->
-                    "ReadWritePaths=\"-%s\"\n"
-                        .formatted(path.replaceAll("[\"\\\\]", "\\\\$0").replace("%", "%%")))
+            .map(path ->
+                "ReadWritePaths=\"-%s\"\n"
+                    .formatted(path.replaceAll("[\"\\\\]", "\\\\$0").replace("%", "%%")))
             .collect(Collectors.joining());
   }
 
@@ -340,7 +337,7 @@ public final class SystemdFollowTimers {
     runner.run("systemctl", "reset-failed", unitName(config) + ".service*");
     Files.deleteIfExists(dropInFile(config));
     // Delete the systemd drop-in directory, unless it still contains the user's own overrides.
-    var unused = dropInFile(config).resolveSibling("").toFile().delete();
+    var _ = dropInFile(config).resolveSibling("").toFile().delete();
     Files.deleteIfExists(SETTINGS_DIRECTORY.resolve(config.id() + ".sh"));
     Files.deleteIfExists(SETTINGS_DIRECTORY.resolve(config.id() + ".json"));
   }

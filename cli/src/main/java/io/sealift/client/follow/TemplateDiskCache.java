@@ -63,10 +63,8 @@ public record TemplateDiskCache(Path directory, ImageFollowConfig config) {
    */
   public FileChannel lock() throws IOException, CommandFailure {
     return tryLock()
-        .orElseThrow(
-            () ->
-                CommandFailure.refused(
-                    "another pass for %s runs; wait for it".formatted(config.id())));
+        .orElseThrow(() ->
+            CommandFailure.refused("another pass for %s runs; wait for it".formatted(config.id())));
   }
 
   private Optional<FileChannel> tryLock() throws IOException {
@@ -130,7 +128,7 @@ public record TemplateDiskCache(Path directory, ImageFollowConfig config) {
     List<TemplateDiskCache> caches = new ArrayList<>(List.of(this));
     Directories.list(Objects.requireNonNull(directory.getParent())).stream()
         .filter(other -> !other.equals(directory) && Files.exists(other.resolve(LOCK_FILE)))
-        .sorted(Comparator.comparing(other -> other.toFile().lastModified()))
+        .sorted(Comparator.comparingLong(other -> other.toFile().lastModified()))
         .forEach(other -> caches.add(new TemplateDiskCache(other, config)));
     List<FileChannel> locks = new ArrayList<>();
     try {
@@ -206,11 +204,10 @@ public record TemplateDiskCache(Path directory, ImageFollowConfig config) {
 
   private void deleteUnfinished() throws IOException {
     delete(
-        files(
-            name ->
-                name.endsWith(PART_SUFFIX)
-                    || name.endsWith(PART_SUFFIX + ".state")
-                    || name.equals(SCRATCH_DIRECTORY)));
+        files(name ->
+            name.endsWith(PART_SUFFIX)
+                || name.endsWith(PART_SUFFIX + ".state")
+                || name.equals(SCRATCH_DIRECTORY)));
     for (Path disk : files(name -> name.endsWith(SPARSE_SUFFIX))) {
       // An interrupted update leaves data, but no tables that say how much.
       if (usedBytes(disk) == 0) {
@@ -243,7 +240,7 @@ public record TemplateDiskCache(Path directory, ImageFollowConfig config) {
     try {
       if (FileLocks.acquire(directory, writeLock::tryLock) == null) {
         messages.accept("waiting until another entry of this host has written its disks");
-        var unused = writeLock.lock();
+        var _ = writeLock.lock();
       }
       return writeLock;
     } catch (IOException e) {

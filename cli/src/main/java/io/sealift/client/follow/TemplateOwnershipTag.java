@@ -39,15 +39,14 @@ public record TemplateOwnershipTag(
         .matcher(text)
         .results()
         .filter(match -> match.group(5).equals(objectId))
-        .map(
-            match ->
-                new TemplateOwnershipTag(
-                    match.group(1),
-                    Integer.parseInt(match.group(2)),
-                    match.group(3),
-                    match.group(4),
-                    new DecisionSequenceNumber(
-                        Long.parseLong(match.group(6)), Long.parseLong(match.group(7)))))
+        .map(match ->
+            new TemplateOwnershipTag(
+                match.group(1),
+                Integer.parseInt(match.group(2)),
+                match.group(3),
+                match.group(4),
+                new DecisionSequenceNumber(
+                    Long.parseLong(match.group(6)), Long.parseLong(match.group(7)))))
         .findFirst();
   }
 

@@ -101,10 +101,8 @@ public final class TemplateReconciler {
     VersionWithdrawalHistory history =
         latest
             .history()
-            .orElseThrow(
-                () ->
-                    new IOException(
-                        "%s is no name of a released version".formatted(config.image())));
+            .orElseThrow(() ->
+                new IOException("%s is no name of a released version".formatted(config.image())));
     if (!rollbackGuard.admit(latest, history, templates)) {
       // The region's latest version is older than the host's, perhaps because the region lost its
       // disk. Keep the host's template.
@@ -203,7 +201,7 @@ public final class TemplateReconciler {
       // Clean up immediately: the failed import may have filled storage that running VMs need.
       try {
         cache.cleanUpAfterFailure();
-        var unused = completeTemplates();
+        var _ = completeTemplates();
       } catch (IOException | CommandFailure cleanupFailure) {
         e.addSuppressed(cleanupFailure);
       }
@@ -227,7 +225,7 @@ public final class TemplateReconciler {
     }
 
     void requireSpace() throws IOException, InterruptedException, CommandFailure {
-      var unused = requireSpaceOnPlatform();
+      var _ = requireSpaceOnPlatform();
       cache.ensureSpace(template, platform.scratchBytes(template), platform.readsSparseFiles());
     }
 
@@ -289,7 +287,7 @@ public final class TemplateReconciler {
       List<Template> others, int latest, VersionWithdrawalHistory history, boolean hasLatest)
       throws InterruptedException {
     int keptCount = 1;
-    Comparator<Template> byVersion = Comparator.comparing(template -> template.tag().version());
+    Comparator<Template> byVersion = Comparator.comparingInt(template -> template.tag().version());
     for (Template template : others.stream().sorted(byVersion.reversed()).toList()) {
       int templateVersion = template.tag().version();
       if (templateVersion == latest) {

@@ -25,7 +25,7 @@ final class ExtentOverlapDetector {
         offset < 0 || offset > MAX_OFFSET || offset % MEBIBYTE != 0,
         "its tables contain a wrong offset");
     int from = (int) (offset / MEBIBYTE);
-    int to = (int) ((offset + length + MEBIBYTE - 1) / MEBIBYTE);
+    int to = (int) Math.ceilDiv(offset + length, MEBIBYTE);
     for (int i = from; i < to; i++) {
       refuseIf(used.get(i), "its tables use the same bytes again");
     }

@@ -97,7 +97,7 @@ public final class Qcow2FileWriter {
   private String targetSpec() {
     ObjectNode target = StrictJson.mapper().createObjectNode().put("driver", "qcow2");
     target.putObject("file").put("driver", "file").put("filename", file.toString());
-    passphrase.ifPresent(unused -> target.put("encrypt.key-secret", "key"));
+    passphrase.ifPresent(_ -> target.put("encrypt.key-secret", "key"));
     return "json:" + target;
   }
 
@@ -115,7 +115,7 @@ public final class Qcow2FileWriter {
 
   private void create(long sizeBytes, String... options) throws IOException, InterruptedException {
     List<String> arguments = new ArrayList<>(List.of(options));
-    passphrase.ifPresent(unused -> arguments.addAll(List.of("-o", LUKS_OPTIONS)));
+    passphrase.ifPresent(_ -> arguments.addAll(List.of("-o", LUKS_OPTIONS)));
     arguments.addAll(List.of("-f", "qcow2", file.toString(), Long.toString(sizeBytes)));
     for (int attempt = 1; ; attempt++) {
       try {
@@ -132,8 +132,7 @@ public final class Qcow2FileWriter {
   private void run(String action, List<String> arguments, QemuImg.Watchdog<IOException> watchdog)
       throws IOException, InterruptedException {
     List<String> command = new ArrayList<>(List.of(QemuImg.program().toString(), action));
-    passphrase.ifPresent(
-        unused -> command.addAll(List.of("--object", "secret,id=key,file=/dev/stdin")));
+    passphrase.ifPresent(_ -> command.addAll(List.of("--object", "secret,id=key,file=/dev/stdin")));
     command.addAll(arguments);
     Process process = Sandbox.startTrusted(command);
     try {

@@ -157,7 +157,7 @@ final class Qcow2Inspection {
     long l1Bytes = Integer.toUnsignedLong(l1Entries) * 8;
     refuseIf(l1Bytes > MAX_L1_BYTES, "its L1 table is too large");
     refuseIf(
-        (sizeBytes + bytesPerL1Entry() - 1) / bytesPerL1Entry() > l1Entries,
+        Math.ceilDiv(sizeBytes, bytesPerL1Entry()) > l1Entries,
         "its L1 table is too small for the disk");
     refuseIf(
         !isAligned(l1Offset) || !reader.containsRange(l1Offset, l1Bytes),

@@ -91,10 +91,8 @@ public final class QemuImg {
 
   static Path program() throws IOException {
     return Sandbox.find(PROGRAM)
-        .orElseThrow(
-            () ->
-                new IOException(
-                    Sandbox.whyUnusable(PROGRAM, INSTALL_ADVICE).orElse(INSTALL_ADVICE)));
+        .orElseThrow(() ->
+            new IOException(Sandbox.whyUnusable(PROGRAM, INSTALL_ADVICE).orElse(INSTALL_ADVICE)));
   }
 
   private Sandbox createSandbox(Path program, Path input) throws IOException, InterruptedException {
@@ -151,7 +149,7 @@ public final class QemuImg {
   }
 
   private static long roundUpToSector(long sizeBytes) {
-    return (sizeBytes + SECTOR_BYTES - 1) / SECTOR_BYTES * SECTOR_BYTES;
+    return Math.ceilDiv(sizeBytes, SECTOR_BYTES) * SECTOR_BYTES;
   }
 
   private static void requireSize(Path target, long sizeBytes) throws IOException {

@@ -194,7 +194,7 @@ final class Sandbox implements AutoCloseable {
    */
   static Optional<String> whyUnusable(String program, String advice) {
     try {
-      var unused = Subprocesses.find(program);
+      var _ = Subprocesses.find(program);
       return Optional.empty();
     } catch (UntrustedPathException e) {
       return Optional.of(String.valueOf(e.getMessage()));

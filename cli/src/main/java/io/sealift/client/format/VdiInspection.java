@@ -72,7 +72,7 @@ final class VdiInspection {
   }
 
   private long blockCount() {
-    return (sizeBytes + BLOCK_BYTES - 1) / BLOCK_BYTES;
+    return Math.ceilDiv(sizeBytes, BLOCK_BYTES);
   }
 
   /**

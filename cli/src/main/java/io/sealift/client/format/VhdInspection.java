@@ -92,7 +92,7 @@ final class VhdInspection {
         !reader.containsRange(tableOffset, entryCount * 4),
         "its block table is outside the file, which may be cut off");
     refuseIf(
-        (sizeBytes + blockBytes - 1) / blockBytes > entryCount,
+        Math.ceilDiv(sizeBytes, blockBytes) > entryCount,
         "its block table is too small for the disk");
     checkTable(tableOffset, entryCount, blockBytes);
   }
@@ -100,8 +100,7 @@ final class VhdInspection {
   private void checkTable(long offset, long entryCount, long blockBytes)
       throws IOException, ImageRefusedException {
     long entriesPerRead = BoundedImageReader.MAX_READ_BYTES / 4;
-    long bitmapBytes =
-        (blockBytes / SECTOR_BYTES / 8 + SECTOR_BYTES - 1) / SECTOR_BYTES * SECTOR_BYTES;
+    long bitmapBytes = Math.ceilDiv(blockBytes / SECTOR_BYTES / 8, SECTOR_BYTES) * SECTOR_BYTES;
     DiskImageBombGuard bombGuard = new DiskImageBombGuard(reader.size());
     for (long first = 0; first < entryCount; first += entriesPerRead) {
       int count = (int) Math.min(entriesPerRead, entryCount - first);

@@ -209,7 +209,7 @@ final class VhdxInspection {
    * nothing else. Otherwise the missing data of a truncated file would be read as zeros.
    */
   private void checkBlocks(Part table, int blockBytes) throws IOException, ImageRefusedException {
-    long blockCount = (sizeBytes + blockBytes - 1) / blockBytes;
+    long blockCount = Math.ceilDiv(sizeBytes, blockBytes);
     long blocksPerChunk = CHUNK_BYTES / blockBytes;
     refuseIf(
         (blockCount + (blockCount - 1) / blocksPerChunk) * 8 > table.length,

@@ -128,7 +128,7 @@ final class VmdkInspection {
 
   private void checkGrains(long directorySector) throws IOException, ImageRefusedException {
     long sectorsPerTable = ENTRIES_PER_TABLE * grainSectors;
-    long tableCount = (capacitySectors + sectorsPerTable - 1) / sectorsPerTable;
+    long tableCount = Math.ceilDiv(capacitySectors, sectorsPerTable);
     refuseIf(
         directorySector < 1
             || directorySector > reader.size() / SECTOR_BYTES

@@ -241,7 +241,7 @@ public final class ImportSourceDisks implements AutoCloseable {
       if (formatResolver.formatOf(name, kind) == ImageFormat.QCOW2) {
         LocalDisk verified = new VerifiedFile(content, stream, checksum::update);
         checksum.require();
-        var unused = formatResolver.inspect(file, ImageFormat.QCOW2);
+        var _ = formatResolver.inspect(file, ImageFormat.QCOW2);
         disk = Qcow2Disk.of(verified);
         disk.ifPresent(disks::add);
       }

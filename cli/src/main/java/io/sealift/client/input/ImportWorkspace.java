@@ -102,12 +102,11 @@ public final class ImportWorkspace implements AutoCloseable {
   /** Writes a stream to a sparse temporary file, and passes the same bytes to the checksum. */
   DiskFileRange save(InputStream stream, Optional<ExpectedChecksum> checksum)
       throws IOException, ImageRefusedException {
-    return save(
-        buffer -> {
-          int length = stream.readNBytes(buffer, 0, buffer.length);
-          checksum.ifPresent(expected -> expected.update(buffer, length));
-          return length;
-        });
+    return save(buffer -> {
+      int length = stream.readNBytes(buffer, 0, buffer.length);
+      checksum.ifPresent(expected -> expected.update(buffer, length));
+      return length;
+    });
   }
 
   /**
@@ -122,11 +121,9 @@ public final class ImportWorkspace implements AutoCloseable {
             runDecoder(
                 compression,
                 () -> compression.unpack(compressed, text -> warn(name + ": " + text)))) {
-      return save(
-          buffer ->
-              countUnpacked(
-                  runDecoder(
-                      compression, () -> decompressed.readNBytes(buffer, 0, buffer.length))));
+      return save(buffer ->
+          countUnpacked(
+              runDecoder(compression, () -> decompressed.readNBytes(buffer, 0, buffer.length))));
     }
   }
 

@@ -58,11 +58,10 @@ final class OvaArchive {
     description =
         new OvfDescription(
             readByExtension(".ovf")
-                .orElseThrow(
-                    () ->
-                        new ImageRefusedException(
-                            "it has no OVF file; unpack the archive with tar, and import the disk's"
-                                + " file")));
+                .orElseThrow(() ->
+                    new ImageRefusedException(
+                        "it has no OVF file; unpack the archive with tar, and import the disk's"
+                            + " file")));
     Optional<byte[]> manifest = readByExtension(".mf");
     hasManifest = manifest.isPresent();
     for (VirtualDisk disk : description.disks()) {
@@ -285,7 +284,7 @@ final class OvaArchive {
         disk.capacityBytes());
     Path rawFile = workspace.toRaw(image, disk.name(), disk.capacityBytes());
     // Check the disk without its padding, which would hide that it was cut off.
-    var unused =
+    var _ =
         formatResolver.inspect(new DiskFileRange(rawFile, 0, image.sizeBytes()), ImageFormat.RAW);
     return rawFile;
   }

@@ -129,16 +129,15 @@ final class OvfDescription {
     BiFunction<VirtualDisk, String, String> property =
         (disk, name) -> drives.getOrDefault(disk.id(), Map.of()).getOrDefault(name, "");
     Map<String, List<VirtualDisk>> byController = new LinkedHashMap<>();
-    disks.forEach(
-        disk ->
-            byController
-                .computeIfAbsent(property.apply(disk, "Parent"), any -> new ArrayList<>())
-                .add(disk));
+    disks.forEach(disk ->
+        byController
+            .computeIfAbsent(property.apply(disk, "Parent"), any -> new ArrayList<>())
+            .add(disk));
     Comparator<VirtualDisk> byAddress =
         Comparator.comparing(
             disk -> property.apply(disk, "AddressOnParent"),
             Comparator.comparing(String::isEmpty)
-                .thenComparing(String::length)
+                .thenComparingInt(String::length)
                 .thenComparing(Comparator.naturalOrder()));
     return byController.values().stream()
         .flatMap(attached -> attached.stream().sorted(byAddress))
@@ -152,7 +151,7 @@ final class OvfDescription {
       if (element.name().endsWith("Item")) {
         items.add(new HashMap<>());
       } else if (element.parent().endsWith("Item")) {
-        items.get(items.size() - 1).put(element.name(), element.text().toString().strip());
+        items.getLast().put(element.name(), element.text().toString().strip());
       }
     }
     return items;

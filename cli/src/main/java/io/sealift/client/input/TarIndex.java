@@ -193,7 +193,7 @@ final class TarIndex {
   }
 
   private static long roundUpToRecord(long size) {
-    return (size + RECORD_BYTES - 1) / RECORD_BYTES * RECORD_BYTES;
+    return Math.ceilDiv(size, RECORD_BYTES) * RECORD_BYTES;
   }
 
   private static byte[] readBytes(DiskFileRange archive, long position, int maxBytes)

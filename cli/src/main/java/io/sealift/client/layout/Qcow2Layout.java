@@ -207,7 +207,7 @@ public final class Qcow2Layout implements ExportFileLayout {
       long refcountTableOffset,
       int refcountTableClusters) {
     bytes.putInt(0, MAGIC).putInt(4, VERSION).putInt(20, CLUSTER_BITS);
-    bytes.putLong(24, (diskBytes + SECTOR_BYTES - 1) / SECTOR_BYTES * SECTOR_BYTES);
+    bytes.putLong(24, Math.ceilDiv(diskBytes, SECTOR_BYTES) * SECTOR_BYTES);
     bytes.putInt(36, ceilDiv(diskBytes, ENTRIES_PER_CLUSTER * CLUSTER_BYTES)).putLong(40, l1Offset);
     bytes.putLong(48, refcountTableOffset).putInt(56, refcountTableClusters);
     bytes.putInt(96, REFCOUNT_ORDER).putInt(100, HEADER_BYTES);
@@ -247,6 +247,6 @@ public final class Qcow2Layout implements ExportFileLayout {
 
   /** Divides, and rounds up. */
   private static int ceilDiv(long amount, int unit) {
-    return Math.toIntExact((amount + unit - 1) / unit);
+    return Math.toIntExact(Math.ceilDiv(amount, unit));
   }
 }

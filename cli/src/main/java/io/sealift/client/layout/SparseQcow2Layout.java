@@ -61,7 +61,7 @@ public final class SparseQcow2Layout {
   }
 
   private static int ceilDiv(long dividend, long divisor) {
-    return (int) ((dividend + divisor - 1) / divisor);
+    return (int) Math.ceilDiv(dividend, divisor);
   }
 
   private static long position(int cluster) {

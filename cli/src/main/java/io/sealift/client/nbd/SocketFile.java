@@ -123,15 +123,15 @@ final class SocketFile {
   }
 
   private static String reasonOf(IOException e) {
-    if (e instanceof FileAlreadyExistsException) {
-      return "another server uses this socket; stop it, or choose another path";
-    } else if (e instanceof NoSuchFileException) {
-      return "its directory does not exist";
-    } else if (e instanceof AccessDeniedException) {
-      return "this user may not write to its directory";
-    }
-    return String.valueOf(
-        e instanceof FileSystemException failure ? failure.getReason() : e.getMessage());
+    return switch (e) {
+      case FileAlreadyExistsException _ ->
+          "another server uses this socket; stop it, or choose another path";
+      case NoSuchFileException _ -> "its directory does not exist";
+      case AccessDeniedException _ -> "this user may not write to its directory";
+      default ->
+          String.valueOf(
+              e instanceof FileSystemException failure ? failure.getReason() : e.getMessage());
+    };
   }
 
   private static Object identityOf(Path path) throws IOException {

@@ -104,7 +104,7 @@ final class AgentBlockSource implements BlockSource, AutoCloseable {
   @Override
   public void awaitPermission() throws FailureException, InterruptedException {
     try {
-      var unused = lease.await();
+      var _ = lease.await();
     } catch (FailureException e) {
       disk.ifPresent(RemoteDisk::invalidateCache);
       throw e;

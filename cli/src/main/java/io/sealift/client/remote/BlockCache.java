@@ -134,10 +134,12 @@ final class BlockCache {
    * for it.
    */
   synchronized void fail(Entry entry, Optional<IOException> failure) {
-    var unused = remove(entry);
+    var _ = remove(entry);
     entry.completion.complete(failure);
   }
 
+  @SuppressWarnings(
+      "ReferenceEquality") // Each open disk owns its blocks, even beside an equal one.
   synchronized void invalidate(Object disk) {
     for (Entry entry : List.copyOf(entries.values())) {
       if (entry.key.disk() == disk) {

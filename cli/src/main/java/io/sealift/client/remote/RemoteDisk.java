@@ -152,12 +152,11 @@ public final class RemoteDisk implements FileDisk.SparseFile {
     BlockCache.Entry entry =
         cache
             .find(this, block)
-            .orElseGet(
-                () ->
-                    request(
-                        block,
-                        isLowLatency && countSequentialReads(block, 2) < 2 ? 1 : blocksPerRequest,
-                        0));
+            .orElseGet(() ->
+                request(
+                    block,
+                    isLowLatency && countSequentialReads(block, 2) < 2 ? 1 : blocksPerRequest,
+                    0));
     if (cache.markRead(entry)) {
       readAhead(block);
     }
@@ -175,7 +174,7 @@ public final class RemoteDisk implements FileDisk.SparseFile {
         remaining > 0 && nextBlock >= 0 && cache.canReadAhead();
         remaining--) {
       if (cache.find(this, nextBlock).isEmpty()) {
-        var unused = request(nextBlock, blocksPerRequest, blockBytes);
+        var _ = request(nextBlock, blocksPerRequest, blockBytes);
       }
       nextBlock = dataBlocks.nextSetBit(nextBlock + 1);
     }

@@ -114,7 +114,7 @@ public final class KnownSitesCache {
             Directories.list(Directories.parentOf(file.get())).stream()
                 .filter(
                     candidate -> String.valueOf(candidate.getFileName()).startsWith(clusterPrefix))
-                .max(Comparator.comparing(candidate -> candidate.toFile().lastModified()))
+                .max(Comparator.comparingLong(candidate -> candidate.toFile().lastModified()))
                 .flatMap(KnownSitesCache::read);
       }
     } catch (IOException e) {
@@ -126,7 +126,7 @@ public final class KnownSitesCache {
   /** Throws if the cache file exists but needs a newer release of Sealift. */
   void requireUsable() throws IOException {
     if (file.isPresent()) {
-      var unused = ClientStateFileCodec.file(file.get(), CachedSites.class).readUnlessDamaged();
+      var _ = ClientStateFileCodec.file(file.get(), CachedSites.class).readUnlessDamaged();
     }
   }
 

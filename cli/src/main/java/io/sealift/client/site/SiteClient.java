@@ -91,7 +91,7 @@ public final class SiteClient {
                 agent.others(),
                 Optional.empty(),
                 Optional.empty());
-        var unused = SiteConnection.greet(site.region(), direct, tunnels);
+        var _ = SiteConnection.greet(site.region(), direct, tunnels);
         return true;
       } catch (IOException e) {
         // Ignore this agent's failure, and try the next agent.
@@ -106,7 +106,7 @@ public final class SiteClient {
    * @throws RestFailure if the site refuses the access key
    */
   public String check() throws IOException, InterruptedException {
-    var unused = findImages(SiteImageCatalog.selectorFor("none"));
+    var _ = findImages(SiteImageCatalog.selectorFor("none"));
     return region();
   }
 

@@ -108,9 +108,8 @@ public record SiteImageCatalog(RegionId region, AccountId account, List<SiteImag
         Stream.concat(
                 byName.stream(),
                 images.stream()
-                    .filter(
-                        siteImage ->
-                            mayBeId && siteImage.image().imageId().value().startsWith(text)))
+                    .filter(siteImage ->
+                        mayBeId && siteImage.image().imageId().value().startsWith(text)))
             .toList();
     if (matches.size() > 1) {
       throw RestFailure.of(
@@ -133,10 +132,9 @@ public record SiteImageCatalog(RegionId region, AccountId account, List<SiteImag
     return versionsOf(name)
         .filter(siteImage -> matchesVersion(name, siteImage))
         .max(
-            Comparator.comparing(
-                    (SiteImage siteImage) ->
-                        !siteImage.state().is(VersionJson.VersionState.UNSIGNED))
-                .thenComparing(siteImage -> siteImage.image().version()));
+            Comparator.comparing((SiteImage siteImage) ->
+                    !siteImage.state().is(VersionJson.VersionState.UNSIGNED))
+                .thenComparingInt(siteImage -> siteImage.image().version()));
   }
 
   private static boolean matchesVersion(ImageName name, SiteImage siteImage) {
@@ -197,11 +195,14 @@ public record SiteImageCatalog(RegionId region, AccountId account, List<SiteImag
               "",
               "region %s has no released version of \"%s\"".formatted(region, text)));
     }
-    String message =
-        "region %s has no image \"%s\" that this access key may read. Check the name, and that the"
-            + " image was copied to this region";
+
     return RestFailure.of(
-        Refusal.of(RefusalReason.NOT_FOUND, "", message.formatted(region, text))
+        Refusal.of(
+                RefusalReason.NOT_FOUND,
+                "",
+                ("region %s has no image \"%s\" that this access key may read. Check the name, and"
+                        + " that the image was copied to this region")
+                    .formatted(region, text))
             .with(Remedy.of("to see where it is", "image list")));
   }
 

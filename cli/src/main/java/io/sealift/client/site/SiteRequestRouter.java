@@ -117,7 +117,7 @@ public final class SiteRequestRouter {
   private CachedSites cachedSites() throws IOException, InterruptedException {
     if (cache.cached().isEmpty()) {
       try {
-        var unused = callHeadOffice(cache::refresh);
+        var _ = callHeadOffice(cache::refresh);
       } catch (NoCoordinatorException e) {
         cache.requireUsable();
         if (!cache.loadFromOtherKey()) {
@@ -161,7 +161,7 @@ public final class SiteRequestRouter {
   public <A, E extends Exception> A ask(
       String region, boolean wasGranted, SiteCall<A> atSite, HeadOfficeCall<A, E> atHeadOffice)
       throws IOException, InterruptedException, E {
-    var unused = cachedSites();
+    var _ = cachedSites();
     try {
       return callSite(region, atSite);
     } catch (ForgedImageException e) {
@@ -204,7 +204,7 @@ public final class SiteRequestRouter {
         throw e;
       }
     } catch (NoCoordinatorException e) {
-      var unused = cache.loadFromOtherKey();
+      var _ = cache.loadFromOtherKey();
       return fallBackToSite(region, atSite, e, "no coordinator answers");
     }
   }
@@ -240,7 +240,7 @@ public final class SiteRequestRouter {
    */
   public <A> A askOnlySite(String region, SiteCall<A> request)
       throws IOException, InterruptedException {
-    var unused = cachedSites();
+    var _ = cachedSites();
     try {
       return request.ask(requireSite(region));
     } catch (IOException refusal) {
@@ -261,7 +261,7 @@ public final class SiteRequestRouter {
    */
   public <A> A askKnownSite(String region, SiteCall<A> request)
       throws IOException, InterruptedException {
-    var unused = cachedSites();
+    var _ = cachedSites();
     return request.ask(requireSite(region));
   }
 
@@ -297,7 +297,7 @@ public final class SiteRequestRouter {
       // Do the daily refresh of the site cache only on this process's first request, so that later
       // requests never wait for the head office.
       if (!hasSiteResponded.getAndSet(true) && !site.isOffline() && cache.claimRefresh()) {
-        var unused = refreshAndDetectChange(region);
+        var _ = refreshAndDetectChange(region);
       }
       return response;
     } catch (IOException e) {
@@ -333,13 +333,12 @@ public final class SiteRequestRouter {
 
   private SiteClient requireSite(String region) throws IOException {
     return site(region)
-        .orElseThrow(
-            () ->
-                RestFailure.of(
-                    Refusal.of(
-                        RefusalReason.NOT_FOUND,
-                        "",
-                        "this host knows no region \"%s\" for its access key".formatted(region))));
+        .orElseThrow(() ->
+            RestFailure.of(
+                Refusal.of(
+                    RefusalReason.NOT_FOUND,
+                    "",
+                    "this host knows no region \"%s\" for its access key".formatted(region))));
   }
 
   private Optional<SiteClient> site(String region) {

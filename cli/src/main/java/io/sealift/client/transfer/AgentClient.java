@@ -144,7 +144,7 @@ public final class AgentClient {
         transfer,
         channel -> {
           channel.onStored(onStored);
-          var unused = sender.serve(channel, transfer, meter);
+          var _ = sender.serve(channel, transfer, meter);
         });
   }
 

@@ -91,14 +91,13 @@ public record AgentTransferPermit(
         tunnels.proxies(),
         response.certificateSha256(),
         response.disks().stream()
-            .map(
-                disk ->
-                    new OfferedDisk(
-                        disk.snapshotId(),
-                        disk.geometry(),
-                        disk.ticket(),
-                        Optional.of(disk.digest()),
-                        Set.of())));
+            .map(disk ->
+                new OfferedDisk(
+                    disk.snapshotId(),
+                    disk.geometry(),
+                    disk.ticket(),
+                    Optional.of(disk.digest()),
+                    Set.of())));
   }
 
   private static AgentTransferPermit of(UploadJson response, ClientTunnels tunnels)
@@ -109,16 +108,15 @@ public record AgentTransferPermit(
         tunnels.proxies(),
         response.certificateSha256(),
         response.disks().stream()
-            .map(
-                disk ->
-                    new OfferedDisk(
-                        disk.snapshotId(),
-                        disk.geometry(),
-                        disk.ticket(),
-                        Optional.empty(),
-                        disk.sealedSegments().stream()
-                            .map(SegmentFileName::segment)
-                            .collect(Collectors.toSet()))));
+            .map(disk ->
+                new OfferedDisk(
+                    disk.snapshotId(),
+                    disk.geometry(),
+                    disk.ticket(),
+                    Optional.empty(),
+                    disk.sealedSegments().stream()
+                        .map(SegmentFileName::segment)
+                        .collect(Collectors.toSet()))));
   }
 
   private static AgentTransferPermit of(

@@ -229,10 +229,9 @@ public final class DiskDownload {
     try (BlockDeviceWriter writer = openSparse(file, layout);
         DiskFile baseFile = DiskFile.open(basePath, Files.size(basePath))) {
       // Free the space first. If that is impossible, the old bytes stay, but no table maps them.
-      layout.forEachUnusedRange(
-          (start, end) -> {
-            var unused = writer.discard(start, end);
-          });
+      layout.forEachUnusedRange((start, end) -> {
+        var _ = writer.discard(start, end);
+      });
       isInPlace = basePath.equals(file);
       setBase(
           isInPlace
@@ -351,10 +350,9 @@ public final class DiskDownload {
     long total = isErasing ? geometry.sizeBytes() - dataBytes : dataBytes;
     runner.run(
         segments.stream()
-            .map(
-                segment ->
-                    new SegmentTransferRunner.SegmentRef(
-                        diskIndex, segment, dataBlocks(segment).bytes()))
+            .map(segment ->
+                new SegmentTransferRunner.SegmentRef(
+                    diskIndex, segment, dataBlocks(segment).bytes()))
             .toList(),
         action,
         () -> {

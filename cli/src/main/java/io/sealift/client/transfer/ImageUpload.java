@@ -190,7 +190,7 @@ public final class ImageUpload {
       // If the local file has changed, report that instead, because it is the likely cause.
       disk.file().requireIntact();
       if (e instanceof CorruptDataException) {
-        var unused = disk.rehash(segmentRef.segment());
+        var _ = disk.rehash(segmentRef.segment());
       }
       throw e;
     }

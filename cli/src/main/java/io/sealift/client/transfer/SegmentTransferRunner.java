@@ -160,7 +160,7 @@ public final class SegmentTransferRunner {
         }
         previousBytes = bytesDone;
       }
-      long unused = reportProgress.getAsLong();
+      var _ = reportProgress.getAsLong();
     } finally {
       workers.shutdownNow();
     }

@@ -121,10 +121,9 @@ public final class PublisherSigningKey {
             "-n",
             PublisherSignature.NAMESPACE);
     return PublisherSignature.tryVerify(statement, armored)
-        .orElseThrow(
-            () ->
-                CommandFailure.failed(
-                    "--sign: ssh-keygen has made no signature that Sealift can check"));
+        .orElseThrow(() ->
+            CommandFailure.failed(
+                "--sign: ssh-keygen has made no signature that Sealift can check"));
   }
 
   /**

@@ -92,13 +92,10 @@ public record TrustedKeysFile(Path path, List<PublisherKey> keys) {
     List<SignatureJson> signatures = image.signatures().orElse(List.of());
     List<String> signers =
         PublisherStatement.of(image).stream()
-            .flatMap(
-                statement ->
-                    signatures.stream()
-                        .flatMap(
-                            signature ->
-                                PublisherSignature.tryVerify(statement, signature.signature())
-                                    .stream()))
+            .flatMap(statement ->
+                signatures.stream()
+                    .flatMap(signature ->
+                        PublisherSignature.tryVerify(statement, signature.signature()).stream()))
             .map(PublisherSignature::signer)
             .toList();
     Optional<PublisherKey> trustedKey =

@@ -153,9 +153,8 @@ record BootLoaders(
             : "EFI/BOOT/BOOTX64.EFI";
     return efiPrograms.keySet().stream()
         .min(Comparator.comparing(path -> !path.matches("(?i)EFI/.*")))
-        .map(
-            path ->
-                "it starts only %s, but the loader is %s; install a 64-bit loader there, for example with 'grub-install --removable'"
-                    .formatted(defaultPath, TextSanitizer.of(path)));
+        .map(path ->
+            "it starts only %s, but the loader is %s; install a 64-bit loader there, for example with 'grub-install --removable'"
+                .formatted(defaultPath, TextSanitizer.of(path)));
   }
 }

@@ -51,11 +51,10 @@ record LvmMetadata(Map<String, BoundedImageReader> volumes, boolean isComplete) 
           LINEAR_SEGMENT
               .matcher(text)
               .results()
-              .map(
-                  segment ->
-                      data.slice(
-                          Long.parseLong(segment.group(2)) * extentBytes,
-                          Long.parseLong(segment.group(1)) * extentBytes))
+              .map(segment ->
+                  data.slice(
+                      Long.parseLong(segment.group(2)) * extentBytes,
+                      Long.parseLong(segment.group(1)) * extentBytes))
               .toList();
       // A hidden volume is a part of another one, such as the data of a thin pool.
       if (text.contains("\"VISIBLE\"")
@@ -82,7 +81,7 @@ record LvmMetadata(Map<String, BoundedImageReader> volumes, boolean isComplete) 
             List.of(
                 area.slice(text.getLong(0), Long.MAX_VALUE),
                 area.slice(SECTOR_BYTES, Long.MAX_VALUE)))
-        .readText(0, (int) Math.max(0, Math.min(text.getLong(8), MAX_TEXT_BYTES)));
+        .readText(0, Math.clamp(text.getLong(8), 0, MAX_TEXT_BYTES));
   }
 
   private static List<Long> numbers(String key, String text) {

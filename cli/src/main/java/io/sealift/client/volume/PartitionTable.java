@@ -122,7 +122,7 @@ record PartitionTable(
               .map(distance -> first.orElseThrow() + distance)
               .filter(later -> later != offset);
     }
-    return partitions;
+    return List.copyOf(partitions);
   }
 
   private static Optional<Long> firstExtended(List<Partition> entries) {

@@ -83,9 +83,7 @@ record XfsSuperblock(BoundedImageReader volume, ByteBuffer fields) implements Fi
     for (long sector = head - 1; sector >= head - MAX_RECORD_SECTORS; sector--) {
       ByteBuffer header = readSector(log, Math.floorMod(sector, sectors));
       if (header.getInt(0) == RECORD_SIGNATURE) {
-        int headerSectors =
-            Math.max(
-                1, (header.getInt(320) + BYTES_PER_HEADER_SECTOR - 1) / BYTES_PER_HEADER_SECTOR);
+        int headerSectors = Math.max(1, Math.ceilDiv(header.getInt(320), BYTES_PER_HEADER_SECTOR));
         long data = Math.floorMod(sector + headerSectors, sectors);
         boolean isUnmount =
             header.getInt(40) == 1 && (readSector(log, data).get(9) & UNMOUNT_FLAG) != 0;

@@ -27,9 +27,7 @@ class DisplayTextTest {
 
     assertThat(states)
         .hasSizeGreaterThan(15)
-        .allSatisfy(
-            state ->
-                assertThat(state.group(2))
-                    .isEqualToIgnoringCase(DisplayText.constant(state.group(1))));
+        .allSatisfy(state ->
+            assertThat(state.group(2)).isEqualToIgnoringCase(DisplayText.constant(state.group(1))));
   }
 }

@@ -149,7 +149,7 @@ public final class WebServer implements AutoCloseable {
           request.headers().forEach((name, value) -> head.append(name + ": " + value + "\r\n"));
           server.getOutputStream().write((head + "\r\n").getBytes(StandardCharsets.UTF_8));
         }
-        Future<Long> unused =
+        Future<Long> _ =
             threads.submit(() -> client.getInputStream().transferTo(server.getOutputStream()));
         server.getInputStream().transferTo(client.getOutputStream());
       }

@@ -32,10 +32,8 @@ final class HostCommandRunnerTest {
 
   @Test
   void anErrorHasTheCauseBeforeTheUsage() {
-    assertThatThrownBy(
-            () ->
-                runner.run(
-                    "sh", "-c", "echo noise; printf 'cause\\n400\\n\\nusage\\n' >&2; exit 255"))
+    assertThatThrownBy(() ->
+            runner.run("sh", "-c", "echo noise; printf 'cause\\n400\\n\\nusage\\n' >&2; exit 255"))
         .hasMessage("sh -c has failed with exit code 255: cause | 400 | usage");
   }
 
@@ -48,12 +46,9 @@ final class HostCommandRunnerTest {
 
   @Test
   void aFloodOnBothPipesNeitherBlocksNorFillsTheMessage() {
-    assertThatThrownBy(
-            () ->
-                runner.run(
-                    "sh",
-                    "-c",
-                    "yes | head -c 300000; yes | tr -d '\\n' | head -c 300000 >&2; exit 1"))
+    assertThatThrownBy(() ->
+            runner.run(
+                "sh", "-c", "yes | head -c 300000; yes | tr -d '\\n' | head -c 300000 >&2; exit 1"))
         .hasMessageMatching("(?s).*exit code 1: .{1,900}");
   }
 

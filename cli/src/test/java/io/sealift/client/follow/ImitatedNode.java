@@ -168,7 +168,7 @@ final class ImitatedNode {
         found.add(file);
       }
     }
-    return found.get(found.size() - 1);
+    return found.getLast();
   }
 
   String id(String vm) throws IOException {

@@ -43,7 +43,7 @@ final class ProxmoxClone {
     addDrives();
     assertThat(options).as("options without a translation").isEmpty();
     System.out.println(String.join(" ", qemu));
-    var unused = runner.run(qemu);
+    var _ = runner.run(qemu);
     byte[] console = Files.readAllBytes(runner.directory().resolve("console"));
     return new String(console, StandardCharsets.UTF_8).lines().toList();
   }

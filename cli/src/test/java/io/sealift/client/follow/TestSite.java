@@ -85,12 +85,10 @@ public final class TestSite implements TemplateReconciler.ImageSource {
         SOUTH,
         OWNER,
         names.stream()
-            .map(
-                name ->
-                    with(
-                        released(
-                            json(version, 1).name(name).createdAt(Instant.EPOCH).build(), true),
-                        history))
+            .map(name ->
+                with(
+                    released(json(version, 1).name(name).createdAt(Instant.EPOCH).build(), true),
+                    history))
             .toList());
   }
 

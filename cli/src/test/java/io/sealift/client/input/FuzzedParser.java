@@ -84,7 +84,7 @@ public enum FuzzedParser {
     try (ImportWorkspace workspace =
         new ImportWorkspace(
             Path.of("."), 1 << 20, ProgressDisplay.SILENT, UserMessages.to(note -> {}))) {
-      Object unused =
+      Object _ =
           switch (this) {
             case DISK -> {
               DiskFileRange disk = expanded(bytes);
@@ -131,7 +131,7 @@ public enum FuzzedParser {
   private static void readBootLayout(DiskFileRange disk) throws IOException, ImageRefusedException {
     try (DiskFile file = DiskFile.open(disk.path(), disk.sizeBytes())) {
       DiskInspection inspection = new DiskInspection(BoundedImageReader.of(file));
-      var unused =
+      var _ =
           List.of(
               FirmwareDetector.onlyFirmware(List.of(inspection, inspection)),
               inspection.findFlaws(),

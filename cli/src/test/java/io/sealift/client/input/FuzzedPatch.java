@@ -88,7 +88,7 @@ final class FuzzedPatch {
           exchange.nextRequest().isEmpty() ? units(exchange, DeltaBase.none()) : List.of();
       for (PatchWindow window : units) {
         try {
-          var unused =
+          var _ =
               new PatchApplier(DeltaBase.none(), reuse(input), StopSignal.NONE)
                   .apply(window, new PatchBuffers());
         } catch (MessageFormatException e) {
@@ -118,7 +118,7 @@ final class FuzzedPatch {
       for (var next = exchange.nextRequest(); next.isPresent(); next = exchange.nextRequest()) {
         questions.add(next.get());
         answers.add(answers(reuse).respond(next.get()));
-        exchange.accept(answers.get(answers.size() - 1), NEWER::hashes);
+        exchange.accept(answers.getLast(), NEWER::hashes);
       }
       DeltaBase base = reuse == ReuseGranularity.ANY_BYTES ? DeltaBase.of(OLDER) : DeltaBase.none();
       byte[] unit = units(exchange, base).get(0).encode();

@@ -53,9 +53,8 @@ final class TestArchives {
 
   static byte[] manifest(Map<String, byte[]> files) {
     StringBuilder lines = new StringBuilder();
-    files.forEach(
-        (name, bytes) ->
-            lines.append("SHA256(%s)= %s\r\n".formatted(name, Hashes.sha256Hex(bytes))));
+    files.forEach((name, bytes) ->
+        lines.append("SHA256(%s)= %s\r\n".formatted(name, Hashes.sha256Hex(bytes))));
     return lines.toString().getBytes(UTF_8);
   }
 

@@ -75,12 +75,11 @@ class Qcow2LayoutTest {
     return new Qcow2Layout(
         geometry.sizeBytes(),
         numbers
-            .mapToObj(
-                number -> {
-                  BitSet one = new BitSet();
-                  one.set((int) (number % 128));
-                  return new BlockSet(geometry, (int) (number / 128), one);
-                })
+            .mapToObj(number -> {
+              BitSet one = new BitSet();
+              one.set((int) (number % 128));
+              return new BlockSet(geometry, (int) (number / 128), one);
+            })
             .toList());
   }
 

@@ -44,11 +44,10 @@ class SparseQcow2LayoutTest {
       var layout = new SparseQcow2Layout(diskBytes, dataBlocks);
       raw.setLength(diskBytes);
       image.setLength(layout.sizeBytes());
-      layout.writeMetadata(
-          (bytes, position) -> {
-            image.seek(position);
-            image.write(bytes.array(), bytes.arrayOffset(), bytes.limit());
-          });
+      layout.writeMetadata((bytes, position) -> {
+        image.seek(position);
+        image.write(bytes.array(), bytes.arrayOffset(), bytes.limit());
+      });
     }
     Process qemu =
         new ProcessBuilder(

@@ -118,10 +118,8 @@ class RemoteDiskTest {
 
   private static void inFourThreads(IntConsumer reader) {
     IntStream.range(0, 4)
-        .mapToObj(
-            seed ->
-                CompletableFuture.runAsync(
-                    () -> reader.accept(seed), task -> new Thread(task).start()))
+        .mapToObj(seed ->
+            CompletableFuture.runAsync(() -> reader.accept(seed), task -> new Thread(task).start()))
         .toList()
         .forEach(CompletableFuture::join);
   }
@@ -147,12 +145,11 @@ class RemoteDiskTest {
     RemoteDisk disk = open(12);
     AtomicInteger tries = new AtomicInteger();
     fails = block -> tries.incrementAndGet() % 5 == 0;
-    inFourThreads(
-        seed ->
-            new Random(seed)
-                .ints(100, 0, SIZE)
-                .forEach(
-                    position -> assertReads(disk, position, Math.min(SIZE - position, BLOCK + 9))));
+    inFourThreads(seed ->
+        new Random(seed)
+            .ints(100, 0, SIZE)
+            .forEach(
+                position -> assertReads(disk, position, Math.min(SIZE - position, BLOCK + 9))));
   }
 
   @Test

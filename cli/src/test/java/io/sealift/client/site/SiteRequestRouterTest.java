@@ -110,14 +110,13 @@ class SiteRequestRouterTest {
     return new SiteJson(
         region,
         Stream.of(ports)
-            .map(
-                port ->
-                    new SiteAgentJson(
-                        new Endpoint("127.0.0.1", port),
-                        key,
-                        Optional.empty(),
-                        Optional.empty(),
-                        Optional.empty()))
+            .map(port ->
+                new SiteAgentJson(
+                    new Endpoint("127.0.0.1", port),
+                    key,
+                    Optional.empty(),
+                    Optional.empty(),
+                    Optional.empty()))
             .toList(),
         Optional.empty(),
         Optional.empty());

@@ -104,10 +104,8 @@ class AgentClientTest {
     DialRoute proved = Dialer.of(new Endpoint("127.0.0.1", 1)).routes().get(0);
     assertThat(client.parseAnnouncement(received(answer), proved).endpoint())
         .isEqualTo(new Endpoint("127.0.0.1", 2375));
-    assertThatThrownBy(
-            () ->
-                client.parseAnnouncement(
-                    received(answer.put("transferId", "x\r\n\r\nPOST /")), proved))
+    assertThatThrownBy(() ->
+            client.parseAnnouncement(received(answer.put("transferId", "x\r\n\r\nPOST /")), proved))
         .isInstanceOf(IOException.class)
         .hasMessage("the agent's answer is malformed");
   }

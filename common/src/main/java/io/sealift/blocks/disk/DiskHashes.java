@@ -164,12 +164,11 @@ public final class DiskHashes {
       return dataBlocks();
     }
     return segments.stream()
-        .filter(
-            current ->
-                baseHashes
-                    .find(current.number())
-                    .filter(baseSegment -> MessageDigest.isEqual(baseSegment.hash, current.hash))
-                    .isEmpty())
+        .filter(current ->
+            baseHashes
+                .find(current.number())
+                .filter(baseSegment -> MessageDigest.isEqual(baseSegment.hash, current.hash))
+                .isEmpty())
         .map(segment -> segment.blocks)
         .toList();
   }

@@ -49,7 +49,7 @@ public final class DeltaBaseIndex {
     this.pagesPerBlock = PageHasher.pageCount(table.geometry().blockSizeBytes());
     long totalKeys = keysFor(table.dataBytes(), table.reuse());
     long maxKeys = Math.max(2, Math.min(maxBytes, Integer.MAX_VALUE / 2) / PageIndex.BYTES_PER_KEY);
-    int stride = (int) Math.max(1, (totalKeys + maxKeys - 1) / maxKeys);
+    int stride = (int) Math.max(1, Math.ceilDiv(totalKeys, maxKeys));
     this.isSampled = stride > 1;
     this.index = buildIndex(table.blocks(), stride, stop);
   }

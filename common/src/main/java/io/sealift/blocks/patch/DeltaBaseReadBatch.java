@@ -68,7 +68,7 @@ final class DeltaBaseReadBatch {
     splitReads.sort(Comparator.comparingLong(splitRead -> splitRead.instruction().sourceOffset()));
     for (Read splitRead : splitReads) {
       stop.check();
-      var unused =
+      var _ =
           base.read(
               splitRead.instruction().sourceOffset(),
               splitRead.target(),

@@ -192,7 +192,7 @@ public final class FingerprintExchange implements AutoCloseable {
     // Validate the whole response first, so that a refused response costs nothing and changes
     // nothing.
     List<SegmentChecksums> entries = readOutline(in, baseGeometry);
-    int lastSegment = entries.isEmpty() ? -1 : entries.get(entries.size() - 1).blocks().segment();
+    int lastSegment = entries.isEmpty() ? -1 : entries.getLast().blocks().segment();
     require(
         resumeSegment == 0
             || (resumeSegment > lastSegment && resumeSegment < baseGeometry.segmentCount()));

@@ -38,12 +38,11 @@ public record FingerprintHelpers(RoleRuntime runtime, PatchBufferPool pool, Open
           () -> {
             try {
               pool.lenderFor(stop)
-                  .lend(
-                      unusedBuffers -> {
-                        try (DeltaBase base = opener.open()) {
-                          work.run(base, stop);
-                        }
-                      });
+                  .lend(unusedBuffers -> {
+                    try (DeltaBase base = opener.open()) {
+                      work.run(base, stop);
+                    }
+                  });
             } catch (FailureException e) {
               LOGGER
                   .atDebug()

@@ -155,10 +155,9 @@ public final class FingerprintTable implements AutoCloseable {
   /** The numbers of the blocks in the table, counted over the whole disk, in ascending order. */
   synchronized long[] blocks() {
     return storedBlocks.entrySet().stream()
-        .flatMapToLong(
-            entry ->
-                entry.getValue().stream()
-                    .mapToLong(block -> geometry.firstBlock(entry.getKey()) + block))
+        .flatMapToLong(entry ->
+            entry.getValue().stream()
+                .mapToLong(block -> geometry.firstBlock(entry.getKey()) + block))
         .toArray();
   }
 

@@ -50,7 +50,7 @@ public final class PageHasher {
 
   /** Returns the number of pages for this number of bytes. */
   static int pageCount(long bytes) {
-    return Math.toIntExact((bytes + PAGE_BYTES - 1) / PAGE_BYTES);
+    return Math.toIntExact(Math.ceilDiv(bytes, PAGE_BYTES));
   }
 
   /**

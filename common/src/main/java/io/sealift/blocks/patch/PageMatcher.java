@@ -112,12 +112,12 @@ final class PageMatcher {
       // to encode and to read.
       long successor = page > 0 && exactMatches[page - 1] >= 0 ? exactMatches[page - 1] + 1 : -1;
       if (isUnmatched(page) && !tryMatch(page, successor) && !tryMatch(page, diskPages[page])) {
-        var unused = tryMatch(page, search.findByFingerprint(fingerprints[page]));
+        var _ = tryMatch(page, search.findByFingerprint(fingerprints[page]));
       }
     }
     for (int page = exactMatches.length - 2; page >= 0; page--) {
       if (isUnmatched(page)) {
-        var unused = tryMatch(page, exactMatches[page + 1] - 1);
+        var _ = tryMatch(page, exactMatches[page + 1] - 1);
       }
     }
   }

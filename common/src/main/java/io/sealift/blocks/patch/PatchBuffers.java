@@ -66,7 +66,7 @@ public final class PatchBuffers {
       work.run(this);
     } finally {
       for (Buffer buffer : List.of(plain, dictionary, newBytes, frame)) {
-        var unused = buffer.zeros(0);
+        var _ = buffer.zeros(0);
       }
     }
   }

@@ -165,12 +165,11 @@ public record PatchEncoder(
   /** Returns the disk-wide page numbers of all pages in these blocks. */
   private static long[] pageNumbers(BlockSet window) {
     return Arrays.stream(window.numbers())
-        .mapToObj(
-            block -> {
-              long first =
-                  window.geometry().blockOffset(window.segment(), block) / PageHasher.PAGE_BYTES;
-              return LongStream.range(first, first + PageHasher.pageCount(window.length(block)));
-            })
+        .mapToObj(block -> {
+          long first =
+              window.geometry().blockOffset(window.segment(), block) / PageHasher.PAGE_BYTES;
+          return LongStream.range(first, first + PageHasher.pageCount(window.length(block)));
+        })
         .flatMapToLong(numbers -> numbers)
         .toArray();
   }

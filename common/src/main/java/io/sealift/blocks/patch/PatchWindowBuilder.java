@@ -106,10 +106,9 @@ final class PatchWindowBuilder {
       byte[] plain, DeltaBase base, boolean isFast, PatchBuffers buffers, StopSignal stop)
       throws FailureException {
     List<PatchInstruction> dictionaryRuns = new ArrayList<>();
-    dictionary.forEach(
-        page ->
-            new PatchInstruction(PageHasher.PAGE_BYTES, page * PageHasher.PAGE_BYTES)
-                .addTo(dictionaryRuns));
+    dictionary.forEach(page ->
+        new PatchInstruction(PageHasher.PAGE_BYTES, page * PageHasher.PAGE_BYTES)
+            .addTo(dictionaryRuns));
     PatchWindowHeader header = new PatchWindowHeader(dictionaryRuns, instructions);
     if (newBytes == 0) {
       return header.encode(new byte[0], 0);

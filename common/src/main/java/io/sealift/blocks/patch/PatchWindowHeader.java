@@ -67,8 +67,7 @@ record PatchWindowHeader(List<PatchInstruction> dictionary, List<PatchInstructio
           instruction.isCopy() ? writeDistance(out, instruction, previousEnd) : previousEnd;
     }
     writeVarint(out, length);
-    int paddedLength =
-        (out.size() + length + PatchWindow.PADDING - 1) / PatchWindow.PADDING * PatchWindow.PADDING;
+    int paddedLength = Math.ceilDiv(out.size() + length, PatchWindow.PADDING) * PatchWindow.PADDING;
     return ByteBuffer.allocate(paddedLength).put(out.toByteArray()).put(frame, 0, length).array();
   }
 
@@ -129,7 +128,7 @@ record PatchWindowHeader(List<PatchInstruction> dictionary, List<PatchInstructio
     long previousEnd = 0;
     for (int remainingBytes = bytes;
         remainingBytes > 0;
-        remainingBytes -= instructions.get(instructions.size() - 1).length()) {
+        remainingBytes -= instructions.getLast().length()) {
       require(
           instructions.size() < MAX_INSTRUCTIONS_PER_PAGE * PageHasher.pageCount(bytes),
           "has too many steps");

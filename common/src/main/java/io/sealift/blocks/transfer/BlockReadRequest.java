@@ -113,7 +113,7 @@ public record BlockReadRequest(String sessionId, long number, int segment, Strin
     try (VerifiedBlockBuffer buffer =
         new VerifiedBlockBuffer(diskHashes.geometry().blockSizeBytes())) {
       for (int block : blocks.numbers()) {
-        var unused =
+        var _ =
             channel.receiveBlock(
                 block, blocks.length(block), (number, frame) -> buffer.load(hashes, number, frame));
         writer.write(buffer);

@@ -101,7 +101,7 @@ public final class ChannelSegmentSource implements SegmentSource {
         }
         pendingBlocks = pendingBlocks.without(window.get().blocks().toBitSet());
         meter.transferred(window.get().bytes().length);
-        var unused = receiver.apply(window.get(), applier, lender);
+        var _ = receiver.apply(window.get(), applier, lender);
       }
     } catch (MessageFormatException e) {
       throw SealedChannel.malformed(e);

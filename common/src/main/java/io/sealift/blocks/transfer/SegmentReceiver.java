@@ -182,17 +182,16 @@ public final class SegmentReceiver {
       throws FailureException {
     lock();
     try {
-      lender.lend(
-          buffers -> {
-            try {
-              writeMatching(window.blocks(), applier.apply(window, buffers));
-            } catch (MessageFormatException e) {
-              LOGGER
-                  .atWarn()
-                  .addKeyValue("reason", e.getMessage())
-                  .log("a unit is refused, fetching its blocks whole");
-            }
-          });
+      lender.lend(buffers -> {
+        try {
+          writeMatching(window.blocks(), applier.apply(window, buffers));
+        } catch (MessageFormatException e) {
+          LOGGER
+              .atWarn()
+              .addKeyValue("reason", e.getMessage())
+              .log("a unit is refused, fetching its blocks whole");
+        }
+      });
       return missing().and(window.blocks().toBitSet()).isEmpty();
     } finally {
       lock.unlock();
@@ -229,7 +228,7 @@ public final class SegmentReceiver {
    */
   public void fetch(BlockSet requestedBlocks, SegmentSource source) throws FailureException {
     if (!requestedBlocks.isEmpty()) {
-      var unused = source.fetch(requestedBlocks, this::accept);
+      var _ = source.fetch(requestedBlocks, this::accept);
     }
   }
 

@@ -32,6 +32,8 @@ public final class UploadPatchSender implements AutoCloseable {
   private Optional<DeltaBaseIndex> baseIndex = Optional.empty();
 
   /**
+   * Creates a sender for one upload.
+   *
    * @param maxIndexBytes the memory limit for the index that finds matching data in the receiver's
    *     older version
    */

@@ -42,9 +42,8 @@ public final class ReleaseHeader {
    */
   public static Optional<String> upgradeHint(String server, @Nullable String value) {
     return parseIfNewer(value)
-        .map(
-            client ->
-                "; %s has Sealift %s, and needs an upgrade to %s if the request uses a new feature"
-                    .formatted(server, CURRENT_VALUE, client));
+        .map(client ->
+            "; %s has Sealift %s, and needs an upgrade to %s if the request uses a new feature"
+                .formatted(server, CURRENT_VALUE, client));
   }
 }

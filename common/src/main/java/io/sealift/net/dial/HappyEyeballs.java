@@ -197,21 +197,19 @@ final class HappyEyeballs {
         isAccepted || route.proxy().isEmpty() || cause instanceof ProxyException
             ? cause
             : route.proxy().get().failure(route.endpoint(), reason);
-    reportCompletion(
-        () ->
-            failures.merge(
-                route.withoutAddress(),
-                failure,
-                (previousFailure, newFailure) -> isAccepted ? newFailure : previousFailure));
+    reportCompletion(() ->
+        failures.merge(
+            route.withoutAddress(),
+            failure,
+            (previousFailure, newFailure) -> isAccepted ? newFailure : previousFailure));
   }
 
   private void reportCompletion(Runnable result) {
-    events.add(
-        () -> {
-          runningAttempts--;
-          startNextAfter(Duration.ZERO);
-          result.run();
-        });
+    events.add(() -> {
+      runningAttempts--;
+      startNextAfter(Duration.ZERO);
+      result.run();
+    });
   }
 
   /**
@@ -223,9 +221,8 @@ final class HappyEyeballs {
     boolean wasDirect = lastRoute.filter(DialRoute::isDirect).isPresent();
     DialRoute reportedRoute =
         dialer.routes().stream()
-            .filter(
-                route ->
-                    !wasDirect && !route.isDirect() && route.endpoint().equals(dialer.endpoint()))
+            .filter(route ->
+                !wasDirect && !route.isDirect() && route.endpoint().equals(dialer.endpoint()))
             .filter(route -> failures.containsKey(route.withoutAddress()))
             .reduce((earlier, later) -> later)
             .orElse(dialer.routes().get(0));

@@ -35,7 +35,7 @@ public final class MachineAddresses {
     try {
       for (NetworkInterface networkInterface :
           NetworkInterface.networkInterfaces()
-              .sorted(Comparator.comparing(NetworkInterface::getIndex))
+              .sorted(Comparator.comparingInt(NetworkInterface::getIndex))
               .toList()) {
         if (networkInterface.isUp()) {
           hosts.addAll(

@@ -93,11 +93,12 @@ public record NetworkPathProbe(
       if (fault.isPresent()) {
         faults.add(fault.get());
       } else if (kind == PortKind.KAFKA && address.getClass() != addresses.get(0).getClass()) {
-        String finding =
-            "only %s answers, and Kafka's clients try only the name's other IP version";
+
         faults.add(
             new NetworkPathFault(
-                Cause.ONLY_OTHER_IP_VERSION, finding.formatted(address.getHostAddress())));
+                Cause.ONLY_OTHER_IP_VERSION,
+                "only %s answers, and Kafka's clients try only the name's other IP version"
+                    .formatted(address.getHostAddress())));
       } else {
         return Optional.empty();
       }
@@ -117,11 +118,10 @@ public record NetworkPathProbe(
             .map(repeatedFault -> repeatedFault.equals(STALLED) ? packetLossFault : repeatedFault);
       }
     }
-    return fault.map(
-        detectedFault ->
-            detectedFault.cause() == Cause.SILENT && acceptsEveryPort(address)
-                ? NetworkPathFault.otherMachine("it accepts connections on every port")
-                : detectedFault);
+    return fault.map(detectedFault ->
+        detectedFault.cause() == Cause.SILENT && acceptsEveryPort(address)
+            ? NetworkPathFault.otherMachine("it accepts connections on every port")
+            : detectedFault);
   }
 
   private Optional<NetworkPathFault> exchange(InetAddress address, boolean isLarge) {

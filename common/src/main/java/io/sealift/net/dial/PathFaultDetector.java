@@ -33,11 +33,10 @@ public final class PathFaultDetector {
     DialRoute route =
         dialer
             .lastRoute()
-            .or(
-                () ->
-                    dialer.routes().stream()
-                        .filter(candidate -> candidate.tunnel().isPresent())
-                        .findAny())
+            .or(() ->
+                dialer.routes().stream()
+                    .filter(candidate -> candidate.tunnel().isPresent())
+                    .findAny())
             .orElse(dialer.routes().get(0));
     if (!route.isDirect()
         || Loopback.isLoopback(route.endpoint().host())

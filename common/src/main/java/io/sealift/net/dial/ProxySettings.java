@@ -96,18 +96,16 @@ public final class ProxySettings {
     return Pattern.compile("[,\\s]+")
         .splitAsStream(
             "localhost,127.0.0.0/8,::1,0.0.0.0," + variable("NO_PROXY").toLowerCase(Locale.ROOT))
-        .map(
-            entry ->
-                entry.matches("([^:]*|\\[.*]):" + Urls.port(target))
-                    ? entry.substring(0, entry.lastIndexOf(':'))
-                    : entry)
+        .map(entry ->
+            entry.matches("([^:]*|\\[.*]):" + Urls.port(target))
+                ? entry.substring(0, entry.lastIndexOf(':'))
+                : entry)
         .map(entry -> entry.replaceAll("^\\*?\\.|[\\[\\]]", ""))
-        .anyMatch(
-            entry ->
-                entry.equals("*")
-                    || (host.matches(IP_ADDRESS)
-                        ? isInNetwork(host, entry)
-                        : ("." + host).endsWith("." + entry)));
+        .anyMatch(entry ->
+            entry.equals("*")
+                || (host.matches(IP_ADDRESS)
+                    ? isInNetwork(host, entry)
+                    : ("." + host).endsWith("." + entry)));
   }
 
   /**

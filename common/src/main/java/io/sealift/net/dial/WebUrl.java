@@ -106,7 +106,7 @@ public final class WebUrl {
                 ? server.group(1)
                 : IDN.toASCII(Urls.decode(server.group(1)));
         // An endpoint validates the host and the port. It takes no zone of an IPv6 address.
-        var unused =
+        var _ =
             new Endpoint(
                 host.replaceFirst("%[\\w.%-]+]$", "]"),
                 Integer.parseInt(Objects.toString(server.group(2), "80")));
@@ -166,7 +166,7 @@ public final class WebUrl {
     String text = argument.replaceFirst("(?i)(^|=)(https?):/{1,3}", "$1$2://");
     String credentials = "://[^/?#]*@";
     try {
-      var unused = parse(text.replaceFirst("(?s).*?://", "http://"));
+      var _ = parse(text.replaceFirst("(?s).*?://", "http://"));
     } catch (IllegalArgumentException e) {
       credentials = "(?s)://.*@";
     }
@@ -185,11 +185,10 @@ public final class WebUrl {
   /** Returns {@link #uri} with the percent-encoded credentials. */
   public URI uriWithCredentials() {
     return credentials
-        .map(
-            text ->
-                URLEncoder.encode(text, StandardCharsets.ISO_8859_1)
-                    .replace("+", "%20")
-                    .replaceFirst("%3A", ":"))
+        .map(text ->
+            URLEncoder.encode(text, StandardCharsets.ISO_8859_1)
+                .replace("+", "%20")
+                .replaceFirst("%3A", ":"))
         .map(userInfo -> URI.create(uri.toString().replaceFirst("://", "://" + userInfo + "@")))
         .orElse(uri);
   }
@@ -208,10 +207,8 @@ public final class WebUrl {
 
   /** Returns the header value for Basic authentication (RFC 7617), if the URL has credentials. */
   public Optional<String> authorization() {
-    return credentials.map(
-        text ->
-            "Basic "
-                + Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.ISO_8859_1)));
+    return credentials.map(text ->
+        "Basic " + Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.ISO_8859_1)));
   }
 
   /** Returns the URL without its secrets. */

@@ -36,7 +36,7 @@ public record ByteRange(long first, long end) {
   public static List<ByteRange> coalesce(List<ByteRange> ranges) {
     List<ByteRange> merged = new ArrayList<>();
     for (ByteRange range : ranges) {
-      boolean isAdjacent = !merged.isEmpty() && merged.get(merged.size() - 1).end == range.first;
+      boolean isAdjacent = !merged.isEmpty() && merged.getLast().end == range.first;
       merged.add(
           isAdjacent ? new ByteRange(merged.remove(merged.size() - 1).first, range.end) : range);
     }

@@ -157,7 +157,7 @@ public final class ClientWebSocket implements AutoCloseable {
   public void close() {
     socket.close();
     localChannel.cancel(false);
-    var unused = localChannel.thenAccept(IOUtils::closeQuietly);
+    var _ = localChannel.thenAccept(IOUtils::closeQuietly);
   }
 
   /** Runs on the thread that reads the WebSocket. */
@@ -200,11 +200,10 @@ public final class ClientWebSocket implements AutoCloseable {
     }
 
     private void closeWithError(IOException cause) {
-      boolean unused =
-          textMessages.offer(
-              () -> {
-                throw cause;
-              });
+      boolean _ =
+          textMessages.offer(() -> {
+            throw cause;
+          });
       close();
     }
   }

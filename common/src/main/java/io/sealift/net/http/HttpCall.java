@@ -116,7 +116,7 @@ public final class HttpCall implements AutoCloseable {
   public CompletableFuture<BufferedResponse> sendAsync(byte[] body, int maxResponseBytes) {
     hasDeadlines = false;
     CompletableFuture<BufferedResponse> future = new CompletableFuture<>();
-    var unused = future.whenComplete((result, failure) -> abort());
+    var _ = future.whenComplete((result, failure) -> abort());
     Runnable task =
         () -> {
           try {

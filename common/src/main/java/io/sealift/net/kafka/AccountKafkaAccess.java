@@ -26,12 +26,11 @@ public record AccountKafkaAccess(Set<KafkaRole.AccountProducer> producers, Set<K
    */
   public List<String> topics(Topics topics) {
     return producers.stream()
-        .flatMap(
-            producer ->
-                Stream.of(
-                    topics.unauthenticated(),
-                    topics.jobEvents(producer.account()),
-                    producer.eventTopic(topics)))
+        .flatMap(producer ->
+            Stream.of(
+                topics.unauthenticated(),
+                topics.jobEvents(producer.account()),
+                producer.eventTopic(topics)))
         .distinct()
         .sorted()
         .toList();

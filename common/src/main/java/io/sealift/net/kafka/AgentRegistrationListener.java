@@ -76,9 +76,8 @@ public final class AgentRegistrationListener extends AgeAwareRecordHandler {
     } catch (MessageFormatException e) {
       // Log nothing here: the engine reads the same record, and warns if it is malformed.
       e.newerReleaseCause()
-          .ifPresent(
-              newerRelease ->
-                  agents.recordNewerRelease(Topics.regionOf(record.topic()), newerRelease, sentAt));
+          .ifPresent(newerRelease ->
+              agents.recordNewerRelease(Topics.regionOf(record.topic()), newerRelease, sentAt));
     }
   }
 }

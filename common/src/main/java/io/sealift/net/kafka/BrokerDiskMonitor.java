@@ -100,11 +100,10 @@ public final class BrokerDiskMonitor implements AutoCloseable {
     return freeBytes.entrySet().stream()
         .min(Map.Entry.comparingByValue())
         .filter(fullest -> fullest.getValue() < reserveBytes)
-        .map(
-            fullest ->
-                "the disk of Kafka's broker %d has %d MiB free, and %d MiB must stay free"
-                    .formatted(
-                        fullest.getKey(), fullest.getValue() / MEBIBYTE, reserveBytes / MEBIBYTE));
+        .map(fullest ->
+            "the disk of Kafka's broker %d has %d MiB free, and %d MiB must stay free"
+                .formatted(
+                    fullest.getKey(), fullest.getValue() / MEBIBYTE, reserveBytes / MEBIBYTE));
   }
 
   @Override

@@ -59,7 +59,7 @@ final class ClockStepDetector {
           .addKeyValue("seconds", (maxOffsetMillis - offsetMillis) / 1000)
           .log("the wall clock went back, replacing Kafka's clients");
       maxOffsetMillis = offsetMillis;
-      int unused = backwardSteps.incrementAndGet();
+      var _ = backwardSteps.incrementAndGet();
       listeners.forEach(Runnable::run);
     }
     maxOffsetMillis = Math.max(maxOffsetMillis, offsetMillis);

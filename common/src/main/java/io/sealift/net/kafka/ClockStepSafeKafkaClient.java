@@ -39,7 +39,7 @@ public final class ClockStepSafeKafkaClient<C> {
   public static <V extends @Nullable Object>
       ClockStepSafeKafkaClient<KafkaProducer<String, V>> producer(Map<String, Object> properties) {
     ClockStepSafeKafkaClient<KafkaProducer<String, V>> producer = lazyProducer(properties);
-    var unused = producer.get();
+    var _ = producer.get();
     return producer;
   }
 

@@ -141,20 +141,17 @@ public record ClusterProvisioner(KafkaSettings kafka) implements KafkaAdministra
       List<String> warnings) {
     List<KafkaUser> users =
         new ArrayList<>(requested.withDefaultUsers(agentRegions, existing::usersOf).users());
-    users.removeIf(
-        user ->
-            !requested.users().contains(user)
-                && Set.of(KafkaRole.SHARED_PRODUCER, KafkaRole.MONITOR).contains(user.role())
-                && existing.hasOtherRights(user.name()));
+    users.removeIf(user ->
+        !requested.users().contains(user)
+            && Set.of(KafkaRole.SHARED_PRODUCER, KafkaRole.MONITOR).contains(user.role())
+            && existing.hasOtherRights(user.name()));
     users.stream()
-        .filter(
-            user ->
-                user.role().equals(KafkaRole.COORDINATOR) && existing.hasOtherRights(user.name()))
-        .forEach(
-            user ->
-                warnings.add(
-                    "%s also has rights outside %s; if another installation uses it, choose another with --user coordinator=NAME"
-                        .formatted(user.principal(), requested.topics())));
+        .filter(user ->
+            user.role().equals(KafkaRole.COORDINATOR) && existing.hasOtherRights(user.name()))
+        .forEach(user ->
+            warnings.add(
+                "%s also has rights outside %s; if another installation uses it, choose another with --user coordinator=NAME"
+                    .formatted(user.principal(), requested.topics())));
     for (String earlier : existing.usersOf(KafkaRole.COORDINATOR)) {
       if (!users.contains(new KafkaUser(KafkaRole.COORDINATOR, earlier))) {
         warnings.add(

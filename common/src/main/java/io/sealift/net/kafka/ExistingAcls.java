@@ -41,10 +41,9 @@ record ExistingAcls(Topics topics, Set<AclBinding> all) {
 
   private List<String> writersOf(String topic) {
     return own()
-        .filter(
-            acl ->
-                acl.pattern()
-                    .equals(new ResourcePattern(ResourceType.TOPIC, topic, PatternType.LITERAL)))
+        .filter(acl ->
+            acl.pattern()
+                .equals(new ResourcePattern(ResourceType.TOPIC, topic, PatternType.LITERAL)))
         .filter(acl -> acl.entry().operation() == AclOperation.WRITE)
         .map(KafkaAcls::userOf)
         .distinct()

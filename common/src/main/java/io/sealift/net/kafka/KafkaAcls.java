@@ -36,16 +36,12 @@ final class KafkaAcls {
   /** Returns the ACLs that a user needs on the installation's own topics and groups. */
   static Set<AclBinding> of(Topics topics, Collection<RegionId> regions, KafkaUser user) {
     KafkaAcls acls = new KafkaAcls(topics, user);
-    if (user.role() instanceof KafkaRole.Agent agent) {
-      acls.allowAgent(agent.region());
-    } else if (user.role() instanceof KafkaRole.AccountProducer producer) {
-      acls.allowProducer(producer);
-    } else if (user.role() instanceof KafkaRole.Coordinator) {
-      acls.allowCoordinator(regions);
-    } else if (user.role() instanceof KafkaRole.SharedProducer) {
-      acls.allowSharedProducer();
-    } else {
-      acls.allowMonitor();
+    switch (user.role()) {
+      case KafkaRole.Agent agent -> acls.allowAgent(agent.region());
+      case KafkaRole.AccountProducer producer -> acls.allowProducer(producer);
+      case KafkaRole.Coordinator _ -> acls.allowCoordinator(regions);
+      case KafkaRole.SharedProducer _ -> acls.allowSharedProducer();
+      case KafkaRole.Monitor _ -> acls.allowMonitor();
     }
     return acls.bindings;
   }

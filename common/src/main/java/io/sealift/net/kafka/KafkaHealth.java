@@ -125,13 +125,12 @@ public final class KafkaHealth {
     return isUnreachable()
         ? Optional.empty()
         : problems.entrySet().stream()
-            .filter(
-                problem ->
-                    (problem.getValue().isPersistent()
-                                ? time.nanoTime()
-                                : problem.getValue().reportedAtNanos())
-                            - startedAtNanos.getOrDefault(problem.getKey(), 0L)
-                        > PROBLEM_TTL_NANOS)
+            .filter(problem ->
+                (problem.getValue().isPersistent()
+                            ? time.nanoTime()
+                            : problem.getValue().reportedAtNanos())
+                        - startedAtNanos.getOrDefault(problem.getKey(), 0L)
+                    > PROBLEM_TTL_NANOS)
             .findFirst()
             .map(problem -> problem.getKey() + ": " + problem.getValue().reason());
   }
@@ -145,9 +144,8 @@ public final class KafkaHealth {
     long now = time.nanoTime();
     problems
         .values()
-        .removeIf(
-            problem ->
-                !problem.isPersistent() && now - problem.reportedAtNanos() > PROBLEM_TTL_NANOS);
+        .removeIf(problem ->
+            !problem.isPersistent() && now - problem.reportedAtNanos() > PROBLEM_TTL_NANOS);
     startedAtNanos.keySet().retainAll(problems.keySet());
   }
 }

@@ -31,15 +31,12 @@ public final class KafkaPathProbe {
         .tunnel()
         .get()
         .findFault(TunnelTarget.KAFKA)
-        .or(
-            () ->
-                directFault(kafka)
-                    .filter(NetworkPathFault::isHidden)
-                    .map(
-                        any ->
-                            NetworkPathFault.otherMachine(
-                                "it holds %s, which the agent needs"
-                                    .formatted(kafka.bootstrapServers()))));
+        .or(() ->
+            directFault(kafka)
+                .filter(NetworkPathFault::isHidden)
+                .map(any ->
+                    NetworkPathFault.otherMachine(
+                        "it holds %s, which the agent needs".formatted(kafka.bootstrapServers()))));
   }
 
   private static Optional<NetworkPathFault> directFault(KafkaSettings kafka) {

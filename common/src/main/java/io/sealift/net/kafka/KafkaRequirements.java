@@ -70,11 +70,10 @@ public record KafkaRequirements(
   public List<TopicDescription> topicDescriptions() {
     Stream<String> eventTopics =
         users.stream()
-            .flatMap(
-                user ->
-                    user.role() instanceof KafkaRole.AccountProducer producer
-                        ? Stream.of(topics.unauthenticated(), producer.eventTopic(topics))
-                        : Stream.empty());
+            .flatMap(user ->
+                user.role() instanceof KafkaRole.AccountProducer producer
+                    ? Stream.of(topics.unauthenticated(), producer.eventTopic(topics))
+                    : Stream.empty());
     return Stream.concat(
             TopicDescription.all(topics, regions, replicationFactor).stream(),
             eventTopics
@@ -115,19 +114,17 @@ public record KafkaRequirements(
   /** Returns a warning for each user with several roles, because nothing separates these roles. */
   public List<String> warnings() {
     return rolesOfSharedUsers().entrySet().stream()
-        .map(
-            shared ->
-                "%s has the roles %s, so each of them has the rights of all; give each role its own user"
-                    .formatted(
-                        KafkaAcls.principal(shared.getKey()), String.join(", ", shared.getValue())))
+        .map(shared ->
+            "%s has the roles %s, so each of them has the rights of all; give each role its own user"
+                .formatted(
+                    KafkaAcls.principal(shared.getKey()), String.join(", ", shared.getValue())))
         .toList();
   }
 
   private Map<String, Set<String>> rolesOfSharedUsers() {
     Map<String, Set<String>> roles = new TreeMap<>();
-    users.forEach(
-        user ->
-            roles.computeIfAbsent(user.name(), name -> new TreeSet<>()).add(user.role().name()));
+    users.forEach(user ->
+        roles.computeIfAbsent(user.name(), name -> new TreeSet<>()).add(user.role().name()));
     roles.values().removeIf(names -> names.size() == 1);
     return roles;
   }

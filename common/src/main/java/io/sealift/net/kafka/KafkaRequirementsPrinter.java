@@ -124,14 +124,13 @@ public record KafkaRequirementsPrinter(KafkaRequirements required) {
 
   private List<Topic> topics() {
     return required.topicDescriptions().stream()
-        .map(
-            topic ->
-                new Topic(
-                    topic.name(),
-                    1,
-                    required.replicationFactor(),
-                    settings(topic, property -> !TopicDescription.isOptional(property)),
-                    settings(topic, TopicDescription::isOptional)))
+        .map(topic ->
+            new Topic(
+                topic.name(),
+                1,
+                required.replicationFactor(),
+                settings(topic, property -> !TopicDescription.isOptional(property)),
+                settings(topic, TopicDescription::isOptional)))
         .toList();
   }
 
@@ -142,14 +141,13 @@ public record KafkaRequirementsPrinter(KafkaRequirements required) {
 
   private List<Acl> acls() {
     return required.acls().stream()
-        .map(
-            acl ->
-                new Acl(
-                    acl.entry().principal(),
-                    acl.pattern().resourceType().name(),
-                    acl.pattern().patternType().name(),
-                    acl.pattern().name(),
-                    acl.entry().operation().name()))
+        .map(acl ->
+            new Acl(
+                acl.entry().principal(),
+                acl.pattern().resourceType().name(),
+                acl.pattern().patternType().name(),
+                acl.pattern().name(),
+                acl.entry().operation().name()))
         .toList();
   }
 

@@ -97,10 +97,9 @@ public final class KafkaRightsCheck {
       throws InterruptedException {
     describeTopics(
         acls.stream()
-            .filter(
-                acl ->
-                    acl.pattern().resourceType() == ResourceType.TOPIC
-                        && !KafkaAcls.isForProducerTopics(topics, acl))
+            .filter(acl ->
+                acl.pattern().resourceType() == ResourceType.TOPIC
+                    && !KafkaAcls.isForProducerTopics(topics, acl))
             .map(acl -> acl.pattern().name())
             .collect(Collectors.toSet()));
     for (AclBinding acl : acls) {
@@ -160,11 +159,10 @@ public final class KafkaRightsCheck {
             admin,
             topics,
             descriptions.stream()
-                .filter(
-                    topic ->
-                        allowedByTopic
-                            .getOrDefault(topic.name(), Set.of())
-                            .contains(AclOperation.DESCRIBE_CONFIGS))
+                .filter(topic ->
+                    allowedByTopic
+                        .getOrDefault(topic.name(), Set.of())
+                        .contains(AclOperation.DESCRIBE_CONFIGS))
                 .toList());
     problems.addAll(inspection.problems());
     warnings.addAll(inspection.warnings());

@@ -87,10 +87,9 @@ public sealed interface KafkaRole {
     return Stream.of(COORDINATOR, SHARED_PRODUCER, MONITOR)
         .filter(role -> role.name().equals(text))
         .findFirst()
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "the role must be coordinator, agent-REGION, producer:ACCOUNT, producer or"
-                        + " monitor"));
+        .orElseThrow(() ->
+            new IllegalArgumentException(
+                "the role must be coordinator, agent-REGION, producer:ACCOUNT, producer or"
+                    + " monitor"));
   }
 }

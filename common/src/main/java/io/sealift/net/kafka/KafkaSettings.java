@@ -205,11 +205,10 @@ public final class KafkaSettings {
 
   private static void requireValidProperty(String property, String value) {
     validateProperty(property, value)
-        .ifPresent(
-            problem -> {
-              throw new IllegalArgumentException(
-                  "%s: %s".formatted(ConfigReader.printable(property), problem));
-            });
+        .ifPresent(problem -> {
+          throw new IllegalArgumentException(
+              "%s: %s".formatted(ConfigReader.printable(property), problem));
+        });
   }
 
   private static boolean isSingleLine(String value) {
@@ -244,15 +243,13 @@ public final class KafkaSettings {
     return values ->
         values
             .find(serversKey)
-            .filter(
-                addresses ->
-                    !isPrivate(addresses, values.passThrough())
-                        && !values.find(CLEAR_TEXT).orElse(false))
-            .map(
-                addresses ->
-                    "%s: connections to %s need TLS: set %ssecurity.protocol = SSL, or %s = true"
-                        .formatted(
-                            serversKey.name(), addresses, CLIENT_KEYS.prefix(), CLEAR_TEXT.name()))
+            .filter(addresses ->
+                !isPrivate(addresses, values.passThrough())
+                    && !values.find(CLEAR_TEXT).orElse(false))
+            .map(addresses ->
+                "%s: connections to %s need TLS: set %ssecurity.protocol = SSL, or %s = true"
+                    .formatted(
+                        serversKey.name(), addresses, CLIENT_KEYS.prefix(), CLEAR_TEXT.name()))
             .stream()
             .toList();
   }

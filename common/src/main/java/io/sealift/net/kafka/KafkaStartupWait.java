@@ -95,7 +95,7 @@ public record KafkaStartupWait(KafkaSettings kafka, Consumer<String> reasonListe
   private void send(Request request) throws IOException, InterruptedException {
     // Connect directly first, because Kafka's client throws the same exception for an unknown host
     // as for a wrong setting.
-    String unused = KafkaReachability.localAddress(kafka);
+    var _ = KafkaReachability.localAddress(kafka);
     Admin admin = createClient();
     try {
       request.send(admin);
@@ -119,7 +119,7 @@ public record KafkaStartupWait(KafkaSettings kafka, Consumer<String> reasonListe
 
   private String describeAuthenticationFailure(AuthenticationException failure) {
     try {
-      var unused = ReloadingCertificate.open(kafka.clientCertificate(), Instant.now());
+      var _ = ReloadingCertificate.open(kafka.clientCertificate(), Instant.now());
     } catch (IOException e) {
       return e.getMessage() + "; but first check this machine's clock";
     }

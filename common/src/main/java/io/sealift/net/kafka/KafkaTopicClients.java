@@ -51,7 +51,7 @@ public record KafkaTopicClients(KafkaSettings settings, KafkaHealth health)
             }
           };
       try {
-        var unused = producer.get().send(record, callback);
+        var _ = producer.get().send(record, callback);
       } catch (KafkaException | IllegalStateException e) {
         future.completeExceptionally(e);
       }
@@ -60,7 +60,7 @@ public record KafkaTopicClients(KafkaSettings settings, KafkaHealth health)
 
     @Override
     public void connect() {
-      var unused = producer.get();
+      var _ = producer.get();
     }
 
     @Override

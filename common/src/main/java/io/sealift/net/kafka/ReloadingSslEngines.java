@@ -51,11 +51,8 @@ public final class ReloadingSslEngines implements SslEngineFactory {
   private List<Long> modificationTimes() {
     return Stream.of(
             SslConfigs.SSL_KEYSTORE_LOCATION_CONFIG, SslConfigs.SSL_TRUSTSTORE_LOCATION_CONFIG)
-        .map(
-            name ->
-                settings.get(name) instanceof String file
-                    ? Path.of(file).toFile().lastModified()
-                    : 0L)
+        .map(name ->
+            settings.get(name) instanceof String file ? Path.of(file).toFile().lastModified() : 0L)
         .toList();
   }
 

@@ -51,15 +51,14 @@ final class SaslSettings {
    * properties from their users. Here, only the operator can set them.
    */
   static synchronized void allowTokenSources(Map<String, String> properties) {
-    ALLOW_LISTS.forEach(
-        (property, allowList) -> {
-          if (properties.containsKey(property)) {
-            Set<String> allowed =
-                new TreeSet<>(List.of(System.getProperty(allowList, "").split(",", -1)));
-            allowed.remove("");
-            allowed.add(properties.getOrDefault(property, "").strip());
-            System.setProperty(allowList, String.join(",", allowed));
-          }
-        });
+    ALLOW_LISTS.forEach((property, allowList) -> {
+      if (properties.containsKey(property)) {
+        Set<String> allowed =
+            new TreeSet<>(List.of(System.getProperty(allowList, "").split(",", -1)));
+        allowed.remove("");
+        allowed.add(properties.getOrDefault(property, "").strip());
+        System.setProperty(allowList, String.join(",", allowed));
+      }
+    });
   }
 }

@@ -54,7 +54,7 @@ public final class ShareGroupLimits {
     }
     List<String> problems = new ArrayList<>();
     settings.forEach((broker, values) -> problems.addAll(problems(broker, values, regionCount)));
-    return problems;
+    return List.copyOf(problems);
   }
 
   /** Logs a warning for each broker on which a share group limit is too low. */
@@ -72,15 +72,14 @@ public final class ShareGroupLimits {
                 MAX_GROUP_SIZE,
                 SESSIONS_CONFIG,
                 MAX_GROUP_SIZE + SESSIONS_PER_REGION * regionCount))
-        .forEach(
-            (name, min) -> {
-              String value = values.getOrDefault(name, min.toString());
-              if (Long.parseLong(value) < min) {
-                problems.add(
-                    "broker %s: %s is %s, so some agents may get no work; set it to %d and restart"
-                        .formatted(broker, name, value, min));
-              }
-            });
+        .forEach((name, min) -> {
+          String value = values.getOrDefault(name, min.toString());
+          if (Long.parseLong(value) < min) {
+            problems.add(
+                "broker %s: %s is %s, so some agents may get no work; set it to %d and restart"
+                    .formatted(broker, name, value, min));
+          }
+        });
     return problems;
   }
 }

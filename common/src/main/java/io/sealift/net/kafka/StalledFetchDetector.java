@@ -82,14 +82,13 @@ public final class StalledFetchDetector {
     Map<TopicPartition, Long> positions = new HashMap<>();
     consumer
         .endOffsets(consumer.assignment(), TIMEOUT)
-        .forEach(
-            (partition, endOffset) -> {
-              long position = consumer.position(partition, TIMEOUT);
-              if (position < endOffset) {
-                positions.put(partition, position);
-                failIfStalled(partition, position, endOffset);
-              }
-            });
+        .forEach((partition, endOffset) -> {
+          long position = consumer.position(partition, TIMEOUT);
+          if (position < endOffset) {
+            positions.put(partition, position);
+            failIfStalled(partition, position, endOffset);
+          }
+        });
     return positions;
   }
 

@@ -28,12 +28,11 @@ final class StartOffsets {
     partitions.forEach(partition -> timestamps.put(partition, since.get().toEpochMilli()));
     Map<TopicPartition, @Nullable OffsetAndTimestamp> offsetsByTime =
         consumer.offsetsForTimes(timestamps);
-    offsetsByTime.forEach(
-        (partition, offset) -> {
-          if (offset != null) {
-            startOffsets.put(partition, offset.offset());
-          }
-        });
+    offsetsByTime.forEach((partition, offset) -> {
+      if (offset != null) {
+        startOffsets.put(partition, offset.offset());
+      }
+    });
     return startOffsets;
   }
 }

@@ -84,12 +84,11 @@ public record TopicDescription(String name, Map<String, String> config) {
     return all.stream()
         .map(TopicDescription::withLogAppendTime)
         .map(topic -> topic.withDurability(replicationFactor))
-        .map(
-            topic ->
-                replicationFactor == 1
-                        && Set.of(topics.journal(), topics.archive()).contains(topic.name())
-                    ? topic.withFlush()
-                    : topic)
+        .map(topic ->
+            replicationFactor == 1
+                    && Set.of(topics.journal(), topics.archive()).contains(topic.name())
+                ? topic.withFlush()
+                : topic)
         .toList();
   }
 
@@ -224,15 +223,14 @@ public record TopicDescription(String name, Map<String, String> config) {
     List<String> problems = new ArrayList<>();
     partitionProblem(topics, name, actualPartitions)
         .ifPresent(problem -> problems.add("topic %s %s".formatted(name, problem)));
-    config.forEach(
-        (property, requiredValue) -> {
-          String actualValue = actualConfig.getOrDefault(property, "absent");
-          if (!isAcceptable(property, requiredValue, actualValue)) {
-            problems.add(
-                "topic %s must have %s=%s, not %s"
-                    .formatted(name, property, requiredValue, actualValue));
-          }
-        });
+    config.forEach((property, requiredValue) -> {
+      String actualValue = actualConfig.getOrDefault(property, "absent");
+      if (!isAcceptable(property, requiredValue, actualValue)) {
+        problems.add(
+            "topic %s must have %s=%s, not %s"
+                .formatted(name, property, requiredValue, actualValue));
+      }
+    });
     return problems.stream().sorted().toList();
   }
 

@@ -40,28 +40,23 @@ record TopicInspection(List<String> problems, List<String> warnings) {
             topic.problems(topics, description.partitions().size(), AdminFutures.settings(config)));
         topic.config().keySet().stream()
             .filter(property -> !isSet(config.get(property)))
-            .forEach(
-                property ->
-                    topicsByLackingSetting
-                        .computeIfAbsent(property, key -> new ArrayList<>())
-                        .add(topic.name()));
+            .forEach(property ->
+                topicsByLackingSetting
+                    .computeIfAbsent(property, key -> new ArrayList<>())
+                    .add(topic.name()));
       }
     }
     List<String> warnings = new ArrayList<>();
-    topicsByLackingSetting.forEach(
-        (property, lacking) ->
-            TopicDescription.lossWithout(property)
-                .ifPresent(
-                    loss ->
-                        warnings.add(
-                            "%s is not set on %s%s, so %s"
-                                .formatted(
-                                    property,
-                                    lacking.get(0),
-                                    lacking.size() == 1
-                                        ? ""
-                                        : " and %d more".formatted(lacking.size() - 1),
-                                    loss))));
+    topicsByLackingSetting.forEach((property, lacking) ->
+        TopicDescription.lossWithout(property)
+            .ifPresent(loss ->
+                warnings.add(
+                    "%s is not set on %s%s, so %s"
+                        .formatted(
+                            property,
+                            lacking.get(0),
+                            lacking.size() == 1 ? "" : " and %d more".formatted(lacking.size() - 1),
+                            loss))));
     return new TopicInspection(problems, warnings);
   }
 

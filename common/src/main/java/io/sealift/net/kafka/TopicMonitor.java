@@ -175,9 +175,8 @@ public final class TopicMonitor implements AutoCloseable {
         }
         description.partitions().stream()
             .filter(partition -> partition.replicas().size() > 1)
-            .forEach(
-                partition ->
-                    replicatedPartitions.add(new TopicPartition(topic, partition.partition())));
+            .forEach(partition ->
+                replicatedPartitions.add(new TopicPartition(topic, partition.partition())));
         findProblem(topic, description.partitions().size(), description.authorizedOperations())
             .ifPresentOrElse(
                 problem -> health.report(component, problem), () -> health.markResolved(component));
@@ -211,7 +210,7 @@ public final class TopicMonitor implements AutoCloseable {
       Map<TopicPartition, OffsetSpec> request = new HashMap<>();
       replicatedPartitions.forEach(partition -> request.put(partition, OffsetSpec.latest()));
       try {
-        var unused = AdminFutures.await(client.listOffsets(request).all());
+        var _ = AdminFutures.await(client.listOffsets(request).all());
         leaderTimeouts = 0;
       } catch (TimeoutException e) {
         leaderTimeouts++;

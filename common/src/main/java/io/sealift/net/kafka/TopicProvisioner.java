@@ -63,12 +63,11 @@ public final class TopicProvisioner {
       if (!result.created().isEmpty()) {
         result
             .warnings()
-            .forEach(
-                warning ->
-                    LOGGER
-                        .atWarn()
-                        .addKeyValue("reason", warning)
-                        .log("topics lack an optional setting"));
+            .forEach(warning ->
+                LOGGER
+                    .atWarn()
+                    .addKeyValue("reason", warning)
+                    .log("topics lack an optional setting"));
       }
       return result.created();
     }
@@ -116,7 +115,7 @@ public final class TopicProvisioner {
                 .map(name -> TopicDescription.ofProducers(name, replicationFactor))
                 .toList());
     create(admin, missing, replicationFactor);
-    TopicInspection unused = inspect(admin, topics, missing);
+    var _ = inspect(admin, topics, missing);
   }
 
   /** Returns the regions of the installation that have topics, as far as this user can see them. */

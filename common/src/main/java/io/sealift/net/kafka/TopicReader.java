@@ -199,7 +199,7 @@ public final class TopicReader implements TopicSubscription {
     int failures = 0;
     while (!isClosing() && failure == null) {
       Map<TopicPartition, Long> previousPositions = Map.copyOf(positions);
-      boolean unused = restartIfLagged(ConsumerRecords.empty());
+      var _ = restartIfLagged(ConsumerRecords.empty());
       try (StandaloneConsumer consumer = new StandaloneConsumer(consumerProperties)) {
         standaloneConsumer = consumer;
         read(consumer);

@@ -58,9 +58,8 @@ record TopicValidator(Admin admin, short replicationFactor) {
     for (String optional : topic.config().keySet()) {
       if (TopicDescription.isOptional(optional)
           && refusal(
-                  topic.retaining(
-                      property ->
-                          property.equals(optional) || !TopicDescription.isOptional(property)))
+                  topic.retaining(property ->
+                      property.equals(optional) || !TopicDescription.isOptional(property)))
               .isPresent()) {
         refused.add(optional);
       }

@@ -48,10 +48,9 @@ final class WriteQuotas {
     limits.keySet().removeAll(read(admin, limits.keySet()).keySet());
     alter(admin, limits.entrySet().stream().map(e -> quotaAlteration(e.getKey(), e.getValue())));
     return limits.entrySet().stream()
-        .map(
-            limit ->
-                "%s may write %.0f KiB/s to each broker"
-                    .formatted(KafkaAcls.principal(limit.getKey()), limit.getValue() / (1 << 10)))
+        .map(limit ->
+            "%s may write %.0f KiB/s to each broker"
+                .formatted(KafkaAcls.principal(limit.getKey()), limit.getValue() / (1 << 10)))
         .toList();
   }
 

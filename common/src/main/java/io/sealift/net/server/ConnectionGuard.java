@@ -26,6 +26,7 @@ import java.util.HexFormat;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -120,10 +121,9 @@ public final class ConnectionGuard {
             .ticker(ticker)
             .expireAfterWrite(Duration.ofSeconds(1))
             .executor(Runnable::run)
-            .build(
-                port ->
-                    new HandshakeRateLimiter(
-                        KNOWN_CLIENT_RATE, UNKNOWN_CLIENT_RATE, UNKNOWN_CLIENTS_TOTAL_RATE));
+            .build(port ->
+                new HandshakeRateLimiter(
+                    KNOWN_CLIENT_RATE, UNKNOWN_CLIENT_RATE, UNKNOWN_CLIENTS_TOTAL_RATE));
   }
 
   /**
@@ -180,7 +180,8 @@ public final class ConnectionGuard {
     openConnections.add(connection);
     List<GuardedConnection> anonymous =
         openConnections.stream()
-            .filter(other -> other.isAnonymous && other.channel.parent() == channel.parent())
+            .filter(other ->
+                other.isAnonymous && Objects.equals(other.channel.parent(), channel.parent()))
             .toList();
     boolean isCrowded =
         scoreClients(anonymous).values().stream().mapToInt(score -> Math.max(0, score)).sum()
@@ -217,9 +218,8 @@ public final class ConnectionGuard {
   private Map<String, Integer> scoreClients(Collection<GuardedConnection> candidates) {
     Map<String, Integer> counts = new HashMap<>();
     candidates.forEach(connection -> counts.merge(connection.client, 1, Integer::sum));
-    counts.replaceAll(
-        (client, count) ->
-            knownAddresses.userOf(client).isPresent() ? count - KNOWN_CLIENT_SLOTS : count);
+    counts.replaceAll((client, count) ->
+        knownAddresses.userOf(client).isPresent() ? count - KNOWN_CLIENT_SLOTS : count);
     return counts;
   }
 
@@ -279,8 +279,7 @@ public final class ConnectionGuard {
       protected void initChannel(Channel registeredChannel) {
         startDeadline(limits.headerTimeout());
         channel.pipeline().addFirst(new PipelinedRequestLimiter());
-        var unused =
-            channel.closeFuture().addListener(future -> unregister(GuardedConnection.this));
+        var _ = channel.closeFuture().addListener(future -> unregister(GuardedConnection.this));
       }
     }
 

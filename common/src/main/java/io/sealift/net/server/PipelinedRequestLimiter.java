@@ -55,7 +55,7 @@ final class PipelinedRequestLimiter extends ChannelDuplexHandler {
         && response.status().codeClass() != HttpStatusClass.INFORMATIONAL) {
       pendingRequests--;
     }
-    var unused = context.write(message, promise);
+    var _ = context.write(message, promise);
     abortIf(pendingRequests > 0 && !context.channel().isWritable(), context);
   }
 

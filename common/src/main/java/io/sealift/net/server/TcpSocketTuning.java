@@ -82,21 +82,20 @@ public final class TcpSocketTuning {
 
   /** Turns on TCP keep-alive for each connection to another machine. */
   static void enableKeepAlive() {
-    forEachTcpSocket(
-        socket -> {
-          int idleSeconds = socket.getIntOpt(IPPROTO_TCP, TCP_KEEPIDLE);
-          if (idleSeconds != IDLE_SECONDS
-              && idleSeconds != PASSIVE_IDLE_SECONDS
-              && isNonLoopback(socket.remoteAddress())) {
-            socket.setIntOpt(IPPROTO_TCP, TCP_KEEPIDLE, IDLE_SECONDS);
-            socket.setIntOpt(IPPROTO_TCP, TCP_KEEPINTVL, PROBE_INTERVAL_SECONDS);
-            socket.setIntOpt(IPPROTO_TCP, TCP_KEEPCNT, PROBE_COUNT);
-          }
-          // Check keep-alive each time: a library may turn it off while it sets up a connection.
-          if (!socket.isKeepAlive() && isNonLoopback(socket.remoteAddress())) {
-            socket.setKeepAlive(true);
-          }
-        });
+    forEachTcpSocket(socket -> {
+      int idleSeconds = socket.getIntOpt(IPPROTO_TCP, TCP_KEEPIDLE);
+      if (idleSeconds != IDLE_SECONDS
+          && idleSeconds != PASSIVE_IDLE_SECONDS
+          && isNonLoopback(socket.remoteAddress())) {
+        socket.setIntOpt(IPPROTO_TCP, TCP_KEEPIDLE, IDLE_SECONDS);
+        socket.setIntOpt(IPPROTO_TCP, TCP_KEEPINTVL, PROBE_INTERVAL_SECONDS);
+        socket.setIntOpt(IPPROTO_TCP, TCP_KEEPCNT, PROBE_COUNT);
+      }
+      // Check keep-alive each time: a library may turn it off while it sets up a connection.
+      if (!socket.isKeepAlive() && isNonLoopback(socket.remoteAddress())) {
+        socket.setKeepAlive(true);
+      }
+    });
   }
 
   /**
@@ -121,15 +120,14 @@ public final class TcpSocketTuning {
    * @return the port
    */
   public static int clampSegmentSize(int port) {
-    forEachTcpSocket(
-        socket -> {
-          InetSocketAddress localAddress = socket.localAddress();
-          if (isNonLoopback(localAddress)
-              && localAddress.getPort() == port
-              && socket.getIntOpt(SOL_SOCKET, SO_ACCEPTCONN) != 0) {
-            socket.setIntOpt(IPPROTO_TCP, TCP_MAXSEG, MAX_SEGMENT_BYTES);
-          }
-        });
+    forEachTcpSocket(socket -> {
+      InetSocketAddress localAddress = socket.localAddress();
+      if (isNonLoopback(localAddress)
+          && localAddress.getPort() == port
+          && socket.getIntOpt(SOL_SOCKET, SO_ACCEPTCONN) != 0) {
+        socket.setIntOpt(IPPROTO_TCP, TCP_MAXSEG, MAX_SEGMENT_BYTES);
+      }
+    });
     return port;
   }
 
@@ -162,6 +160,6 @@ public final class TcpSocketTuning {
    * Preloads Netty's native epoll library, which the other methods would load at their first call.
    */
   public static void loadNativeCode() {
-    boolean unused = Epoll.isAvailable();
+    var _ = Epoll.isAvailable();
   }
 }

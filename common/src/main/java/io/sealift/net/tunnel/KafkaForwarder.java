@@ -55,12 +55,11 @@ public final class KafkaForwarder implements AutoCloseable {
         Stream.of(brokers.split(",", -1)).map(broker -> Endpoint.parse(broker).port()).toList();
     // A head office of release 0.2.0 has one broker, and refuses a target that names it.
     return ports.stream()
-        .map(
-            port ->
-                new KafkaForwarder(
-                    tunnels,
-                    ports.size() == 1 ? TunnelTarget.KAFKA : TunnelTarget.ofBroker(port),
-                    port))
+        .map(port ->
+            new KafkaForwarder(
+                tunnels,
+                ports.size() == 1 ? TunnelTarget.KAFKA : TunnelTarget.ofBroker(port),
+                port))
         .toList();
   }
 

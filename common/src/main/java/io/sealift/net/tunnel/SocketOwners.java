@@ -19,6 +19,7 @@ record SocketOwners(String table) {
   private static final String ROOT_UID = "0";
 
   /** An established connection within 127.0.0.1, with its two ports. The group is the user's id. */
+  @SuppressWarnings("InlineFormatString") // It is too long to read inside a call.
   private static final String CONNECTION_LINE_FORMAT =
       "0100007F:%04X (?:0{16}FFFF0000)?0100007F:%04X 01 \\S+ \\S+ \\S+ +(\\d+)";
 

@@ -145,7 +145,7 @@ public record TunnelClient(
    */
   public Optional<NetworkPathFault> findFault(TunnelTarget target) {
     try {
-      TunnelPath unused = check(target);
+      var _ = check(target);
       return probeNetworkPath();
     } catch (TunnelException e) {
       return Optional.of(e.isAnswered() ? e.fault() : probeNetworkPath().orElse(e.fault()));

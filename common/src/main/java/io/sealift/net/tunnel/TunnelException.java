@@ -63,14 +63,12 @@ public final class TunnelException extends IOException {
     }
     if (cause instanceof SSLException) {
       return TlsErrorClassifier.of(cause)
-          .map(
-              problem ->
-                  new NetworkPathFault(Cause.CERTIFICATE_DATES, "its certificate " + problem))
-          .orElseGet(
-              () ->
-                  new NetworkPathFault(
-                      TlsErrorClassifier.hasWrongName(cause) ? Cause.OTHER_MACHINE : Cause.SILENT,
-                      reason));
+          .map(problem ->
+              new NetworkPathFault(Cause.CERTIFICATE_DATES, "its certificate " + problem))
+          .orElseGet(() ->
+              new NetworkPathFault(
+                  TlsErrorClassifier.hasWrongName(cause) ? Cause.OTHER_MACHINE : Cause.SILENT,
+                  reason));
     }
     return NetworkPathProbe.connectFault(cause);
   }

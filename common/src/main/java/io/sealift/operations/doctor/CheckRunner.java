@@ -100,14 +100,13 @@ public final class CheckRunner {
     List<String> failedChecks =
         results.stream().filter(CheckResult::hasFailed).map(CheckResult::check).toList();
     return results.stream()
-        .map(
-            result ->
-                result.hasFailed()
-                        && !Collections.disjoint(
-                            failedChecks, ROOT_CAUSES.getOrDefault(result.check(), Set.of()))
-                    ? CheckResult.notChecked(
-                        result.check(), "fix the other failure first: " + result.text().text())
-                    : result)
+        .map(result ->
+            result.hasFailed()
+                    && !Collections.disjoint(
+                        failedChecks, ROOT_CAUSES.getOrDefault(result.check(), Set.of()))
+                ? CheckResult.notChecked(
+                    result.check(), "fix the other failure first: " + result.text().text())
+                : result)
         .toList();
   }
 

@@ -68,11 +68,10 @@ public final class MachineChecks {
     Optional<String> shortage =
         diskReserve
             .shortage()
-            .or(
-                () ->
-                    writeFailure.equals(Optional.of(WriteFailureCause.FULL))
-                        ? Optional.of(directory + " has no space, inodes or quota left")
-                        : Optional.empty());
+            .or(() ->
+                writeFailure.equals(Optional.of(WriteFailureCause.FULL))
+                    ? Optional.of(directory + " has no space, inodes or quota left")
+                    : Optional.empty());
     return shortage.isPresent()
         ? CheckResult.failed(
             "disk", shortage.get(), "delete old images or other files, or enlarge the disk")

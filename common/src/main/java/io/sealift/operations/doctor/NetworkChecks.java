@@ -165,11 +165,10 @@ public final class NetworkChecks {
     return List.of(
         fault
             .map(pathFault -> unreachable(portDescription, pathFault))
-            .orElseGet(
-                () ->
-                    CheckResult.ok(
-                        "port",
-                        portDescription + " answers through the proxy " + tunnel.proxy().get())),
+            .orElseGet(() ->
+                CheckResult.ok(
+                    "port",
+                    portDescription + " answers through the proxy " + tunnel.proxy().get())),
         HIDDEN_PATH);
   }
 
@@ -276,11 +275,10 @@ public final class NetworkChecks {
         probe.server().toString(),
         probe
             .findFault()
-            .or(
-                () ->
-                    Optional.of(
-                        new NetworkPathFault(
-                            Cause.OTHER_MACHINE, String.valueOf(failure.getMessage())))));
+            .or(() ->
+                Optional.of(
+                    new NetworkPathFault(
+                        Cause.OTHER_MACHINE, String.valueOf(failure.getMessage())))));
   }
 
   /** Describes a connection that has failed at a proxy, or in a tunnel. */

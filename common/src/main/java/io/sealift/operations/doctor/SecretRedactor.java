@@ -59,28 +59,29 @@ public final class SecretRedactor {
   /** The known secrets, the longest first, because one may contain another. */
   private final Set<String> knownSecrets =
       new ConcurrentSkipListSet<>(
-          Comparator.comparing(String::length).reversed().thenComparing(Comparator.naturalOrder()));
+          Comparator.comparingInt(String::length)
+              .reversed()
+              .thenComparing(Comparator.naturalOrder()));
 
   /**
    * Registers secrets to redact from these environment variables or settings. A value counts as a
    * secret if its name contains a word such as "password" or "token".
    */
   public void register(Map<?, ?> values) {
-    values.forEach(
-        (key, value) -> {
-          String name = String.valueOf(key);
-          if (SECRET_NAME.matcher(name).find()) {
-            if (FILE_SETTING_NAME.matcher(name).matches()) {
-              register(Path.of(String.valueOf(value).replace("\0", "").strip()));
-            } else {
-              register(String.valueOf(value));
-            }
-          }
-          URL_PASSWORD
-              .matcher(String.valueOf(value))
-              .results()
-              .forEach(match -> register(match.group(1)));
-        });
+    values.forEach((key, value) -> {
+      String name = String.valueOf(key);
+      if (SECRET_NAME.matcher(name).find()) {
+        if (FILE_SETTING_NAME.matcher(name).matches()) {
+          register(Path.of(String.valueOf(value).replace("\0", "").strip()));
+        } else {
+          register(String.valueOf(value));
+        }
+      }
+      URL_PASSWORD
+          .matcher(String.valueOf(value))
+          .results()
+          .forEach(match -> register(match.group(1)));
+    });
   }
 
   /**
@@ -92,11 +93,10 @@ public final class SecretRedactor {
       if (Files.isRegularFile(file) && Files.size(file) <= MAX_FILE_BYTES) {
         new String(SymlinkSafeFile.readAllBytes(file), StandardCharsets.UTF_8)
             .lines()
-            .forEach(
-                line -> {
-                  register(line);
-                  register(line.substring(line.indexOf('=') + 1));
-                });
+            .forEach(line -> {
+              register(line);
+              register(line.substring(line.indexOf('=') + 1));
+            });
       }
     } catch (IOException e) {
       // Skip an unreadable file. Its secrets are then redacted only if they match FORMS.

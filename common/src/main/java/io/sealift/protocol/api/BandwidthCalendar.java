@@ -67,15 +67,13 @@ public record BandwidthCalendar(
         today
             .minusDays(1)
             .datesUntil(today.plusDays(SEARCH_HORIZON.toDays()))
-            .flatMap(
-                day ->
-                    windows.stream()
-                        .map(RateWindow::hours)
-                        .flatMap(hours -> Stream.of(hours.from(), hours.from() + hours.minutes()))
-                        .map(day.atStartOfDay()::plusMinutes))
-            .flatMap(
-                boundary ->
-                    zoneId.getRules().getValidOffsets(boundary).stream().map(boundary::toInstant));
+            .flatMap(day ->
+                windows.stream()
+                    .map(RateWindow::hours)
+                    .flatMap(hours -> Stream.of(hours.from(), hours.from() + hours.minutes()))
+                    .map(day.atStartOfDay()::plusMinutes))
+            .flatMap(boundary ->
+                zoneId.getRules().getValidOffsets(boundary).stream().map(boundary::toInstant));
     return Stream.concat(
             boundaries,
             Stream.ofNullable(zoneId.getRules().nextTransition(now))

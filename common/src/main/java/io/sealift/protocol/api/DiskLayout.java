@@ -90,6 +90,6 @@ public record DiskLayout(
 
   /** A damaged header can state any number, and sums of them must not overflow. */
   private static long limit(long number) {
-    return Math.max(0, Math.min(number, SnapshotGeometry.MAX_SIZE_BYTES));
+    return Math.clamp(number, 0, SnapshotGeometry.MAX_SIZE_BYTES);
   }
 }

@@ -74,8 +74,7 @@ public record WeeklyHours(@JsonValue String text, Set<DayOfWeek> days, int from,
       if (bounds.contains(-1)) {
         throw malformed();
       }
-      for (int offset =
-              Math.floorMod(bounds.get(bounds.size() - 1) - bounds.get(0), DAY_NAMES.size());
+      for (int offset = Math.floorMod(bounds.getLast() - bounds.getFirst(), DAY_NAMES.size());
           offset >= 0;
           offset--) {
         days.add(DayOfWeek.of(bounds.get(0) + 1).plus(offset));

@@ -125,11 +125,10 @@ public sealed interface AgentMessage extends MessageFromRegion {
     public AgentRegistered {
       Stream.of(certificateSha256, grantPublicKey, signingPublicKey, sealEngine)
           .filter(text -> text.length() > MAX_CHARACTERS || !TextSanitizer.isPrintable(text))
-          .forEach(
-              text -> {
-                throw new IllegalArgumentException(
-                    "an agent's keys and names have at most 200 characters each, all printable");
-              });
+          .forEach(text -> {
+            throw new IllegalArgumentException(
+                "an agent's keys and names have at most 200 characters each, all printable");
+          });
     }
 
     /**

@@ -87,12 +87,11 @@ public class AgentRegistry {
   public synchronized Optional<String> needsUpgrade(RegionId region, Instant now) {
     return Optional.ofNullable(upgradesNeeded.get(region))
         .filter(upgrade -> admits(region, upgrade.at()))
-        .filter(
-            upgrade ->
-                Duration.between(upgrade.at(), now)
-                        .abs()
-                        .compareTo(AgentMessage.RESTING_HEARTBEAT_TIMEOUT)
-                    <= 0)
+        .filter(upgrade ->
+            Duration.between(upgrade.at(), now)
+                    .abs()
+                    .compareTo(AgentMessage.RESTING_HEARTBEAT_TIMEOUT)
+                <= 0)
         .map(UpgradeNeeded::reason);
   }
 
@@ -132,10 +131,9 @@ public class AgentRegistry {
   public synchronized boolean recordRollCall(RegionId region, Instant now) {
     List<LastRegistration> resting =
         of(region).stream()
-            .filter(
-                registration ->
-                    registration.heartbeatTimeout().equals(AgentMessage.RESTING_HEARTBEAT_TIMEOUT)
-                        && registration.isAlive(now))
+            .filter(registration ->
+                registration.heartbeatTimeout().equals(AgentMessage.RESTING_HEARTBEAT_TIMEOUT)
+                    && registration.isAlive(now))
             .toList();
     for (LastRegistration registration : resting) {
       Duration heartbeatTimeout =

@@ -42,9 +42,8 @@ public record JournalHistory(JournalPosition end, List<Term> earlier) {
         earlier.size() == MAX_TERMS && observed.revision() < earlier.get(0).revision();
     return !mayBeDropped
         && terms()
-            .noneMatch(
-                term ->
-                    term.id().equals(observed.term()) && observed.revision() <= term.revision());
+            .noneMatch(term ->
+                term.id().equals(observed.term()) && observed.revision() <= term.revision());
   }
 
   /**

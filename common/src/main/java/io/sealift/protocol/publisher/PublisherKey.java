@@ -42,7 +42,7 @@ public record PublisherKey(String fingerprint, String key, Optional<String> name
       throw new IllegalArgumentException("has options, which Sealift does not apply; remove them");
     }
     byte[] key = PublisherSignature.decode(matcher.group(3));
-    var unused = SshSignatureVerifiers.forPublicKey(key);
+    var _ = SshSignatureVerifiers.forPublicKey(key);
     if (matcher.group(4).matches(".*(ssh|ecdsa)-\\S+\\s+AAAA.*")) {
       throw new IllegalArgumentException("has two keys; put each into its own line");
     }

@@ -77,7 +77,7 @@ public final class SshPrivateKey {
       file.skipFields(2); // The key derivation and its options.
       SshWireFormat.require(file.readInt() == 1); // The number of keys.
       byte[] publicKey = file.readField();
-      var unused = SshSignatureVerifiers.forPublicKey(publicKey);
+      var _ = SshSignatureVerifiers.forPublicKey(publicKey);
       SshWireFormat privateSection = new SshWireFormat(file.readField());
       int checkInt = privateSection.readInt();
       SshWireFormat.require(privateSection.readInt() == checkInt);

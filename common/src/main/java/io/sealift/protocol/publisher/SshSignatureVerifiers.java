@@ -103,7 +103,7 @@ final class SshSignatureVerifiers {
   }
 
   private static Verifier ecdsa(String type, int bits, byte[] point) {
-    int length = (bits + Byte.SIZE - 1) / Byte.SIZE;
+    int length = Math.ceilDiv(bits, Byte.SIZE);
     // An uncompressed EC point is the byte 4, followed by the x and y coordinates.
     SshWireFormat.require(point.length == 1 + 2 * length && point[0] == 4);
     ECPoint ecPoint =
@@ -137,8 +137,8 @@ final class SshSignatureVerifiers {
   }
 
   private static byte[] toPaddedBytes(BigInteger number, int length) {
-    // Reject zero, because Java 17.0.2 and older accept zeros as the ECDSA signature of any
-    // message.
+    // Reject zero, because a faulty verifier accepts zeros as the ECDSA signature of any
+    // message (CVE-2022-21449).
     SshWireFormat.require(number.signum() > 0 && number.bitLength() <= length * Byte.SIZE);
     return HexFormat.of().parseHex(("%0" + 2 * length + "x").formatted(number));
   }

@@ -42,7 +42,7 @@ final class SshWireFormat {
 
   void skipFields(int fieldCount) {
     for (int i = 0; i < fieldCount; i++) {
-      var unused = readField();
+      var _ = readField();
     }
   }
 

@@ -48,7 +48,7 @@ public final class TicketSigner {
     this.keyId = Ed25519.keyIdOf(keyPair.getPublic());
     this.clock = clock;
     // Warm up: the first signature takes half a second, which must not delay a standby's takeover.
-    byte[] unused = Ed25519.sign(keyPair.getPrivate(), new byte[0]);
+    var _ = Ed25519.sign(keyPair.getPrivate(), new byte[0]);
   }
 
   /**

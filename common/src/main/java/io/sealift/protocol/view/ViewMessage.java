@@ -173,7 +173,7 @@ public sealed interface ViewMessage {
         throw new IllegalArgumentException("a piece of a backup has a malformed id or size");
       }
       // Validate the base64 here, so that the receiver need not.
-      byte[] unused = Base64.getDecoder().decode(data);
+      var _ = Base64.getDecoder().decode(data);
     }
 
     @Override

@@ -35,7 +35,7 @@ public record ConfigKey<T>(
     // Parse the default now, so that an invalid one is found when the class is loaded, not by a
     // user.
     if (defaultText.isPresent()) {
-      T unused = type.parser().apply(defaultText.get());
+      var _ = type.parser().apply(defaultText.get());
     }
   }
 

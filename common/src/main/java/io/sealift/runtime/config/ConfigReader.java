@@ -208,23 +208,18 @@ public final class ConfigReader {
     Map<String, String> passThrough = new TreeMap<>();
     entries.forEach((name, value) -> putPassThrough(passThrough, prefix, name, value));
     String variablePrefix = ConfigKey.variable(prefix);
-    environment.forEach(
-        (variable, value) -> {
-          if (variable.startsWith(variablePrefix)) {
-            String key =
-                variable
-                    .substring(variablePrefix.length())
-                    .toLowerCase(Locale.ROOT)
-                    .replace('_', '.');
-            putPassThrough(passThrough, prefix, prefix + key, value);
-          }
-        });
-    passThrough.forEach(
-        (key, value) ->
-            keys.validator()
-                .apply(key, value)
-                .ifPresent(
-                    problem -> problems.add("%s: %s".formatted(printable(prefix + key), problem))));
+    environment.forEach((variable, value) -> {
+      if (variable.startsWith(variablePrefix)) {
+        String key =
+            variable.substring(variablePrefix.length()).toLowerCase(Locale.ROOT).replace('_', '.');
+        putPassThrough(passThrough, prefix, prefix + key, value);
+      }
+    });
+    passThrough.forEach((key, value) ->
+        keys.validator()
+            .apply(key, value)
+            .ifPresent(
+                problem -> problems.add("%s: %s".formatted(printable(prefix + key), problem))));
     return passThrough;
   }
 

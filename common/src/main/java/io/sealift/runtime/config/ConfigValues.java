@@ -29,9 +29,8 @@ public final class ConfigValues {
    */
   public <T> T get(ConfigKey<T> key) {
     return find(key)
-        .orElseThrow(
-            () ->
-                new IllegalStateException("%s is optional or not declared".formatted(key.name())));
+        .orElseThrow(() ->
+            new IllegalStateException("%s is optional or not declared".formatted(key.name())));
   }
 
   @SuppressWarnings("unchecked") // The reader stored the value with the key's own type.

@@ -19,11 +19,10 @@ final class SpellingSuggestion {
     return candidates.stream()
         .filter(name -> distance(input, name) <= maxDistance)
         .min(byDistance)
-        .or(
-            () ->
-                candidates.stream()
-                    .filter(name -> lastPart(name).equals(lastPart(input)))
-                    .min(byDistance));
+        .or(() ->
+            candidates.stream()
+                .filter(name -> lastPart(name).equals(lastPart(input)))
+                .min(byDistance));
   }
 
   private static String lastPart(String name) {

@@ -72,7 +72,7 @@ public final class AtomicFile {
 
   /** Creates a file that only its owner may read. Never replaces a file. */
   public static void createPrivate(Path file, String text) throws IOException {
-    boolean unused =
+    var _ =
         create(
             file,
             text.getBytes(StandardCharsets.UTF_8),

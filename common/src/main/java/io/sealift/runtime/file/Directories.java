@@ -199,7 +199,7 @@ public final class Directories {
     try {
       create(directory, PosixFilePermissions.asFileAttribute(OWNER_ONLY));
     } catch (FileAlreadyExistsException e) {
-      // Java 17 also throws this exception if the path is a symbolic link to a directory.
+      // A symbolic link to a directory is acceptable.
       if (!Files.isDirectory(directory)) {
         throw new IOException("cannot use %s: it is not a directory".formatted(e.getFile()), e);
       }

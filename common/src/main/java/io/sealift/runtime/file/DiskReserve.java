@@ -23,7 +23,7 @@ public final class DiskReserve {
   public DiskReserve(Path directory, long reserveBytes) throws IOException {
     this.directory = directory;
     this.reserveBytes = reserveBytes;
-    long unused = usableBytes();
+    var _ = usableBytes();
   }
 
   /**

@@ -34,8 +34,7 @@ public record ServiceUser(EffectiveUser user) {
       return Optional.empty();
     }
     try {
-      var unused =
-          FileSystems.getDefault().getUserPrincipalLookupService().lookupPrincipalByName(NAME);
+      var _ = FileSystems.getDefault().getUserPrincipalLookupService().lookupPrincipalByName(NAME);
     } catch (UserPrincipalNotFoundException e) {
       return Optional.empty();
     }

@@ -24,11 +24,10 @@ public interface Scheduler {
   /** Runs {@code work} on a new thread, which ends with it. */
   default void start(String name, Runnable work) {
     Worker worker = worker(name);
-    worker.execute(
-        () -> {
-          try (worker) {
-            work.run();
-          }
-        });
+    worker.execute(() -> {
+      try (worker) {
+        work.run();
+      }
+    });
   }
 }

@@ -28,7 +28,7 @@ final class ThreadWorker implements Worker {
 
   @Override
   public void repeat(Duration initialDelay, Duration interval, Worker.Work work) {
-    var unused =
+    var _ =
         executor.scheduleWithFixedDelay(
             () -> run(work), initialDelay.toMillis(), interval.toMillis(), TimeUnit.MILLISECONDS);
   }

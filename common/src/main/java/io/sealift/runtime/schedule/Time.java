@@ -41,7 +41,7 @@ public interface Time extends InstantSource {
   default boolean awaitDone(CompletableFuture<?> event, Duration timeout)
       throws InterruptedException {
     try {
-      var unused = get(event, timeout);
+      var _ = get(event, timeout);
       return true;
     } catch (ExecutionException | TimeoutException e) {
       return event.isDone();

@@ -53,6 +53,6 @@ public enum AeadEngine {
    * first native call, and that fails once the shutdown has begun.
    */
   public static void registerShutdownHook() {
-    var unused = new DisposalDaemon(); // Its static initializer adds the hook.
+    var _ = new DisposalDaemon(); // Its static initializer adds the hook.
   }
 }

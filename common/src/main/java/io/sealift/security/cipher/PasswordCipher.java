@@ -104,11 +104,10 @@ public final class PasswordCipher {
     }
     byte[] withCurrentVersion = ByteBuffer.wrap(sealed.clone()).putInt(VERSION).array();
     return passwords.stream()
-        .allMatch(
-            password ->
-                of(password, withCurrentVersion)
-                    .flatMap(cipher -> cipher.open(withCurrentVersion))
-                    .isEmpty());
+        .allMatch(password ->
+            of(password, withCurrentVersion)
+                .flatMap(cipher -> cipher.open(withCurrentVersion))
+                .isEmpty());
   }
 
   public boolean usesPassword(String other) {

@@ -72,9 +72,8 @@ public final class Acs3Signature {
         new SignedRequest(request.method(), request.path(), request.query(), allHeaders);
     List<String> signedHeaders =
         allHeaders.keySet().stream()
-            .filter(
-                name ->
-                    name.equals("host") || name.equals("content-type") || name.startsWith("x-acs-"))
+            .filter(name ->
+                name.equals("host") || name.equals("content-type") || name.startsWith("x-acs-"))
             .toList();
     String signature = sign(key.secret(), canonicalRequest(completeRequest, signedHeaders));
     addedHeaders.put(

@@ -22,10 +22,9 @@ public record BearerToken(String accessKeyId, Instant expires, String signature)
   public static Optional<BearerToken> parse(String text) {
     return FORMAT
         .parse(text)
-        .map(
-            matcher ->
-                new BearerToken(
-                    matcher.group(1), TokenFormat.parseTime(matcher.group(2)), matcher.group(3)));
+        .map(matcher ->
+            new BearerToken(
+                matcher.group(1), TokenFormat.parseTime(matcher.group(2)), matcher.group(3)));
   }
 
   public String text() {

@@ -48,14 +48,13 @@ public record SessionToken(
   public static Optional<SessionToken> parse(String text) {
     return FORMAT
         .parse(text)
-        .map(
-            matcher ->
-                new SessionToken(
-                    matcher.group(1),
-                    matcher.group(2),
-                    TokenFormat.parseTime(matcher.group(3)),
-                    TokenFormat.parseTime(matcher.group(4)),
-                    matcher.group(5)));
+        .map(matcher ->
+            new SessionToken(
+                matcher.group(1),
+                matcher.group(2),
+                TokenFormat.parseTime(matcher.group(3)),
+                TokenFormat.parseTime(matcher.group(4)),
+                matcher.group(5)));
   }
 
   public SessionToken withExpiry(Instant newExpiry, String secret) {

@@ -27,13 +27,12 @@ public record SignInLink(String accessKeyId, String linkId, Instant expires, Str
   public static Optional<SignInLink> parse(String text) {
     return FORMAT
         .parse(text)
-        .map(
-            matcher ->
-                new SignInLink(
-                    matcher.group(1),
-                    matcher.group(2),
-                    TokenFormat.parseTime(matcher.group(3)),
-                    matcher.group(4)));
+        .map(matcher ->
+            new SignInLink(
+                matcher.group(1),
+                matcher.group(2),
+                TokenFormat.parseTime(matcher.group(3)),
+                matcher.group(4)));
   }
 
   public String text() {

@@ -44,7 +44,7 @@ public record CertificateFiles(Path certificate, Path key) {
     try {
       Signature signature = Signature.getInstance(algorithm);
       signature.initSign(privateKey);
-      signature.update((byte) 0); // Java 17 cannot verify Ed25519 without a message.
+      signature.update((byte) 0);
       byte[] signatureBytes = signature.sign();
       signature.initVerify(publicKey);
       signature.update((byte) 0);

@@ -33,7 +33,7 @@ public record CertificateSettings(ConfigKey<Path> certificate, ConfigKey<Path> k
     try {
       Optional<CertificateFiles> files = read(values);
       if (files.isPresent()) {
-        TlsCertificate unused = files.get().load(CertificateFiles.IGNORE_EXPIRY);
+        var _ = files.get().load(CertificateFiles.IGNORE_EXPIRY);
       }
       return List.of();
     } catch (IOException e) {

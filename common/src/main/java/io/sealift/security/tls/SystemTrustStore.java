@@ -132,12 +132,11 @@ public record SystemTrustStore(Map<String, String> environment, Path root) {
                   Directories.missingFileReason(configuredBundle.get())));
     }
     Optional<Path> bundle =
-        configuredBundle.or(
-            () ->
-                BUNDLES.stream()
-                    .map(root::resolve)
-                    .filter(SystemTrustStore::isReadableFile)
-                    .findFirst());
+        configuredBundle.or(() ->
+            BUNDLES.stream()
+                .map(root::resolve)
+                .filter(SystemTrustStore::isReadableFile)
+                .findFirst());
     return bundle.isPresent() ? read(bundle.get(), filter) : new ArrayList<>();
   }
 

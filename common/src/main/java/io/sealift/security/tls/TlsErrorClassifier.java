@@ -22,14 +22,19 @@ public final class TlsErrorClassifier {
    */
   public static Optional<String> of(Throwable error) {
     for (Throwable cause = error; cause != null; cause = cause.getCause()) {
-      if (cause instanceof CertificateExpiredException) {
-        return Optional.of(
-            "has expired (%s); renew it, or check the clocks".formatted(cause.getMessage()));
-      } else if (cause instanceof CertificateNotYetValidException) {
-        return Optional.of("is not valid yet (%s); check the clocks".formatted(cause.getMessage()));
-      } else if (cause instanceof CertificateException
-          && cause.getCause() instanceof IOException ioError) {
-        return Optional.of("cannot be checked: " + ioError.getMessage());
+      switch (cause) {
+        case CertificateExpiredException _ -> {
+          return Optional.of(
+              "has expired (%s); renew it, or check the clocks".formatted(cause.getMessage()));
+        }
+        case CertificateNotYetValidException _ -> {
+          return Optional.of(
+              "is not valid yet (%s); check the clocks".formatted(cause.getMessage()));
+        }
+        case CertificateException _ when cause.getCause() instanceof IOException ioError -> {
+          return Optional.of("cannot be checked: " + ioError.getMessage());
+        }
+        default -> {}
       }
     }
     return Optional.empty();
@@ -40,10 +45,9 @@ public final class TlsErrorClassifier {
     return failure instanceof SSLException
         && of(failure).isEmpty()
         && Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
-            .anyMatch(
-                cause ->
-                    cause instanceof CertPathBuilderException
-                        || cause instanceof CertPathValidatorException);
+            .anyMatch(cause ->
+                cause instanceof CertPathBuilderException
+                    || cause instanceof CertPathValidatorException);
   }
 
   /**

@@ -41,7 +41,7 @@ class FingerprintExchangeTest {
   /** Returns the blocks whose prints the sender gets. */
   private long[] surveyed(MemoryDisk disk) throws Exception {
     try (FingerprintExchange exchange = MemoryPatch.survey(disk, ReuseGranularity.ANY_BYTES)) {
-      var unused = MemoryPatch.complete(exchange, responder, disk::hashes);
+      var _ = MemoryPatch.complete(exchange, responder, disk::hashes);
       return exchange.table().orElseThrow().blocks();
     }
   }
@@ -268,7 +268,7 @@ class FingerprintExchangeTest {
     assertThatThrownBy(
             () -> {
               for (int i = 0; i < 600; i++) {
-                var unused = responder.respond(hex(question));
+                var _ = responder.respond(hex(question));
               }
             })
         .isInstanceOf(MessageFormatException.class)
@@ -280,14 +280,13 @@ class FingerprintExchangeTest {
     byte[] outline = hex("0000000000200000 00000000" + " 00000001 8000 00000000".repeat(2));
     List<Integer> read = new ArrayList<>();
     try (FingerprintExchange exchange = MemoryPatch.survey(newer, ReuseGranularity.ANY_BYTES)) {
-      assertThatThrownBy(
-              () ->
-                  exchange.accept(
-                      outline,
-                      segment -> {
-                        read.add(segment);
-                        return newer.hashes(segment);
-                      }))
+      assertThatThrownBy(() ->
+              exchange.accept(
+                  outline,
+                  segment -> {
+                    read.add(segment);
+                    return newer.hashes(segment);
+                  }))
           .isInstanceOf(MessageFormatException.class);
     }
 

@@ -45,7 +45,7 @@ public record MemoryPatch(MemoryDisk newer, ReuseGranularity reuse, List<PatchWi
       }
     }
     try (FingerprintExchange exchange = survey(newer, knowledge.reuse)) {
-      var unused = complete(exchange, answers(older, knowledge.reuse), newer::hashes);
+      var _ = complete(exchange, answers(older, knowledge.reuse), newer::hashes);
       return of(newer, exchange.table().orElseThrow(), DeltaBase.none(), ENOUGH_MEMORY);
     }
   }
@@ -65,7 +65,7 @@ public record MemoryPatch(MemoryDisk newer, ReuseGranularity reuse, List<PatchWi
           .isLessThanOrEqualTo(PatchWindow.maxBytes(newer.geometry()))
           .isLessThan((int) window.blocks().bytes());
       assertThat(window.bytes().length % PatchWindow.PADDING).isZero();
-      var unused =
+      var _ =
           PatchWindowHeader.decode(ByteBuffer.wrap(window.bytes()), window.blocks(), table.reuse());
     }
     return new MemoryPatch(newer, table.reuse(), units);
@@ -108,7 +108,7 @@ public record MemoryPatch(MemoryDisk newer, ReuseGranularity reuse, List<PatchWi
     List<byte[]> all = new ArrayList<>();
     for (var next = exchange.nextRequest(); next.isPresent(); next = exchange.nextRequest()) {
       all.add(responder.respond(next.get()));
-      exchange.accept(all.get(all.size() - 1), hashes);
+      exchange.accept(all.getLast(), hashes);
     }
     return all;
   }

@@ -42,10 +42,9 @@ class PatchBufferPoolTest {
   @Test
   void workThatWaitsCanBeStopped() throws Exception {
     pool.lenderFor(StopSignal.NONE)
-        .lend(
-            held ->
-                assertThatThrownBy(() -> pool.lenderFor(CANCELLED).lend(second -> {}))
-                    .hasMessage("cancelled"));
+        .lend(held ->
+            assertThatThrownBy(() -> pool.lenderFor(CANCELLED).lend(second -> {}))
+                .hasMessage("cancelled"));
 
     assertThatCode(() -> pool.lenderFor(CANCELLED).lend(free -> {})).doesNotThrowAnyException();
   }
@@ -94,21 +93,18 @@ class PatchBufferPoolTest {
     ExecutorService threads = Executors.newCachedThreadPool();
     try {
       pool.lenderFor(StopSignal.NONE)
-          .lend(
-              held -> {
-                for (int number : List.of(0, 1, 2, 3)) {
-                  AtomicBoolean waits = new AtomicBoolean();
-                  waiting.add(
-                      threads.submit(
-                          () -> {
-                            pool.lenderFor(() -> waits.set(true))
-                                .lend(buffers -> order.add(number));
-                            return true;
-                          }));
-                  await().untilTrue(waits);
-                }
-                assertThat(order).isEmpty();
-              });
+          .lend(held -> {
+            for (int number : List.of(0, 1, 2, 3)) {
+              AtomicBoolean waits = new AtomicBoolean();
+              waiting.add(
+                  threads.submit(() -> {
+                    pool.lenderFor(() -> waits.set(true)).lend(buffers -> order.add(number));
+                    return true;
+                  }));
+              await().untilTrue(waits);
+            }
+            assertThat(order).isEmpty();
+          });
       for (Future<Boolean> work : waiting) {
         assertThat(work.get()).isTrue();
       }

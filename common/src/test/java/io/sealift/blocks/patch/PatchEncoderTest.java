@@ -211,11 +211,10 @@ class PatchEncoderTest {
             MemoryPatch.TEMPORARY)) {
       List<Callable<Boolean>> work = new ArrayList<>();
       for (BlockSet blocks : order) {
-        work.add(
-            () -> {
-              MemoryPatch.add(table, blocks, older.asOlder());
-              return true;
-            });
+        work.add(() -> {
+          MemoryPatch.add(table, blocks, older.asOlder());
+          return true;
+        });
       }
       for (Future<Boolean> added : threads.invokeAll(work)) {
         assertThat(added.get()).isTrue();

@@ -100,7 +100,7 @@ final class MemoryTransfer {
                 newer::hashes,
                 new PatchBufferPool(SystemRuntime.INSTANCE, 0),
                 1 << 20)) {
-      var unused =
+      var _ =
           new SegmentSender(disk, newer.hashes(0), Optional.of(patch).filter(own -> makesUnits))
               .serve(channel, mode, bytes -> sentBytes += bytes);
     } catch (FailureException e) {

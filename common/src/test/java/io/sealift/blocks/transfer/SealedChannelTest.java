@@ -234,14 +234,12 @@ class SealedChannelTest {
   void aReceiverCannotAskForTheSameBlocksForEver() {
     MemoryTransfer transfer =
         new MemoryTransfer(newer)
-            .run(
-                (source, writer) -> {
-                  for (int i = 0; i < 6; i++) {
-                    source.fetch(
-                        source.hashes().blocks(),
-                        (block, frame) -> frame.readInto(new byte[BLOCK]));
-                  }
-                });
+            .run((source, writer) -> {
+              for (int i = 0; i < 6; i++) {
+                source.fetch(
+                    source.hashes().blocks(), (block, frame) -> frame.readInto(new byte[BLOCK]));
+              }
+            });
 
     assertThat(transfer.senderFailure.orElseThrow()).hasMessageContaining("again and again");
   }
@@ -250,17 +248,16 @@ class SealedChannelTest {
   void aReceiverCannotAskForTheSameUnitsForEver() {
     MemoryTransfer transfer =
         new MemoryTransfer(newer)
-            .run(
-                (source, writer) -> {
-                  for (int i = 0; i < 3; i++) {
-                    source.receivePatch(
-                        MemoryTransfer.receiver(source, block -> {}),
-                        older.asOlder(),
-                        MemoryPatch.PAGES,
-                        new PatchBuffers()::lend,
-                        StopSignal.NONE);
-                  }
-                });
+            .run((source, writer) -> {
+              for (int i = 0; i < 3; i++) {
+                source.receivePatch(
+                    MemoryTransfer.receiver(source, block -> {}),
+                    older.asOlder(),
+                    MemoryPatch.PAGES,
+                    new PatchBuffers()::lend,
+                    StopSignal.NONE);
+              }
+            });
 
     assertThat(transfer.senderFailure.orElseThrow()).hasMessageContaining("again and again");
   }
@@ -271,9 +268,8 @@ class SealedChannelTest {
     hole.set(3);
     MemoryTransfer transfer =
         new MemoryTransfer(newer)
-            .run(
-                (source, writer) ->
-                    source.fetch(new BlockSet(newer.geometry(), 0, hole), (block, frame) -> {}));
+            .run((source, writer) ->
+                source.fetch(new BlockSet(newer.geometry(), 0, hole), (block, frame) -> {}));
 
     assertThat(transfer.senderFailure.orElseThrow()).hasMessageContaining("without data");
   }

@@ -162,17 +162,16 @@ class SegmentReceiverTest {
   private List<Integer> missingAfter(PatchWindow window) {
     List<Integer> missing = new ArrayList<>();
     new MemoryTransfer(newer)
-        .run(
-            (source, writer) -> {
-              SegmentReceiver receiver = MemoryTransfer.receiver(source, writer);
-              receiver.reuseLocalBlocks(older.asOlder());
-              PatchApplier applier =
-                  new PatchApplier(older.asOlder(), ReuseGranularity.ANY_BYTES, StopSignal.NONE);
-              boolean isComplete = receiver.apply(window, applier, new PatchBuffers()::lend);
-              Arrays.stream(receiver.missing().numbers()).forEach(missing::add);
-              assertThat(isComplete).isEqualTo(missing.isEmpty());
-              receiver.fetch(receiver.missing(), source);
-            })
+        .run((source, writer) -> {
+          SegmentReceiver receiver = MemoryTransfer.receiver(source, writer);
+          receiver.reuseLocalBlocks(older.asOlder());
+          PatchApplier applier =
+              new PatchApplier(older.asOlder(), ReuseGranularity.ANY_BYTES, StopSignal.NONE);
+          boolean isComplete = receiver.apply(window, applier, new PatchBuffers()::lend);
+          Arrays.stream(receiver.missing().numbers()).forEach(missing::add);
+          assertThat(isComplete).isEqualTo(missing.isEmpty());
+          receiver.fetch(receiver.missing(), source);
+        })
         .assertDelivered();
     return missing;
   }
@@ -235,18 +234,17 @@ class SegmentReceiverTest {
     LinkSpeedEstimator link = new LinkSpeedEstimator(SystemRuntime.INSTANCE);
 
     new MemoryTransfer(newer)
-        .run(
-            (source, writer) -> {
-              SegmentSource timed =
-                  (blocks, arrivals) ->
-                      new LinkSpeedEstimator.Sample(
-                          source.fetch(blocks, arrivals).bytes(),
-                          TimeUnit.MILLISECONDS.toNanos(millis.next()));
-              SegmentReceiver receiver = MemoryTransfer.receiver(source, writer);
-              assertThat(receiver.wantsPatch(timed, link, SendMode.UNKNOWN)).isEqualTo(isSlow);
-              assertThat(receiver.missing().count()).isEqualTo(8 - measured);
-              receiver.fetch(receiver.missing(), source);
-            })
+        .run((source, writer) -> {
+          SegmentSource timed =
+              (blocks, arrivals) ->
+                  new LinkSpeedEstimator.Sample(
+                      source.fetch(blocks, arrivals).bytes(),
+                      TimeUnit.MILLISECONDS.toNanos(millis.next()));
+          SegmentReceiver receiver = MemoryTransfer.receiver(source, writer);
+          assertThat(receiver.wantsPatch(timed, link, SendMode.UNKNOWN)).isEqualTo(isSlow);
+          assertThat(receiver.missing().count()).isEqualTo(8 - measured);
+          receiver.fetch(receiver.missing(), source);
+        })
         .assertDelivered();
   }
 

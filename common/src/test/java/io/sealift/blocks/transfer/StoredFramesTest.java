@@ -74,16 +74,13 @@ class StoredFramesTest {
   /** Returns how many blocks are fetched to measure a link on which each fetch takes this long. */
   private int measuredBlocks(LinkSpeedEstimator link, long millis) {
     MemoryTransfer transfer = new MemoryTransfer(newer);
-    transfer.run(
-        (source, writer) -> {
-          SegmentSource timed =
-              (blocks, arrivals) ->
-                  new LinkSpeedEstimator.Sample(
-                      source.fetch(blocks, arrivals).bytes(),
-                      TimeUnit.MILLISECONDS.toNanos(millis));
-          var unused =
-              MemoryTransfer.receiver(source, writer).wantsPatch(timed, link, SendMode.UNKNOWN);
-        });
+    transfer.run((source, writer) -> {
+      SegmentSource timed =
+          (blocks, arrivals) ->
+              new LinkSpeedEstimator.Sample(
+                  source.fetch(blocks, arrivals).bytes(), TimeUnit.MILLISECONDS.toNanos(millis));
+      var _ = MemoryTransfer.receiver(source, writer).wantsPatch(timed, link, SendMode.UNKNOWN);
+    });
     return transfer.writtenBlocks.cardinality();
   }
 

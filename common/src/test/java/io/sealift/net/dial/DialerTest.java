@@ -91,12 +91,11 @@ class DialerTest {
   /** Allows only one port, and leads every name to this machine. */
   private ProxySettings proxy(int allowed) throws IOException {
     ServerSocket proxy = kept(new ServerSocket(0));
-    inBackground(
-        () -> {
-          while (!proxy.isClosed()) {
-            relay(kept(proxy.accept()), allowed);
-          }
-        });
+    inBackground(() -> {
+      while (!proxy.isClosed()) {
+        relay(kept(proxy.accept()), allowed);
+      }
+    });
     return new ProxySettings(Map.of("HTTPS_PROXY", "me:secret@" + local(proxy.getLocalPort())));
   }
 

@@ -42,10 +42,8 @@ class MachineAddressesTest {
         "1.0.0.1 1.0.0.2 1.0.0.3 1.0.0.4 1.0.0.5 1.0.0.6 1.0.0.7"
       })
   void aSiteCannotAnnounceNamesOrTheReadersOwnMachine(String hosts) {
-    assertThatThrownBy(
-            () ->
-                new OtherAddresses(
-                    List.of(hosts.split(" ", -1)), Optional.empty(), Optional.empty()))
+    assertThatThrownBy(() ->
+            new OtherAddresses(List.of(hosts.split(" ", -1)), Optional.empty(), Optional.empty()))
         .isInstanceOf(IllegalArgumentException.class);
   }
 

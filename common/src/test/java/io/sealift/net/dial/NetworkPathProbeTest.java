@@ -74,7 +74,7 @@ class NetworkPathProbeTest {
 
   @Test
   void aBrokerThatEndsTheConnectionHasNotAnswered() {
-    var unused =
+    var _ =
         CompletableFuture.runAsync(
             () -> {
               try {

@@ -46,10 +46,9 @@ class ProxySettingsTest {
   @ParameterizedTest
   @ValueSource(strings = {"socks5://me:secret@proxy", "http://me:secret@pro xy"})
   void aMalformedProxyIsRefusedWithoutItsPassword(String value) {
-    assertThatThrownBy(
-            () ->
-                new ProxySettings(Map.of("HTTPS_PROXY", value))
-                    .proxyFor(URI.create("https://a.example")))
+    assertThatThrownBy(() ->
+            new ProxySettings(Map.of("HTTPS_PROXY", value))
+                .proxyFor(URI.create("https://a.example")))
         .hasMessageStartingWith("HTTPS_PROXY: must be")
         .hasMessageNotContaining("secret");
   }

@@ -57,12 +57,11 @@ class ServerCertificateProbeTest {
   @Test
   void aServerThatSaysNothingIsNotWaitedForForEver() throws Exception {
     try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      assertThatThrownBy(
-              () ->
-                  ServerCertificateProbe.of(
-                      new Endpoint("localhost", silent.getLocalPort()),
-                      Optional.empty(),
-                      Duration.ofMillis(50)))
+      assertThatThrownBy(() ->
+              ServerCertificateProbe.of(
+                  new Endpoint("localhost", silent.getLocalPort()),
+                  Optional.empty(),
+                  Duration.ofMillis(50)))
           .isInstanceOf(IOException.class);
     }
   }

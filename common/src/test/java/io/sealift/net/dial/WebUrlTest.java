@@ -15,9 +15,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 class WebUrlTest {
   private static String credentials(WebUrl url) {
     return url.authorization()
-        .map(
-            value ->
-                new String(Base64.getDecoder().decode(value.substring("Basic ".length())), UTF_8))
+        .map(value ->
+            new String(Base64.getDecoder().decode(value.substring("Basic ".length())), UTF_8))
         .orElse("");
   }
 

@@ -51,21 +51,20 @@ class BufferedResponseTest {
   /** Accepts one connection, sends a response for each request, and then closes it. */
   private void serve(String... responses) {
     new Thread(
-            new FutureTask<>(
-                () -> {
-                  try (Socket socket = server.accept()) {
-                    var requests =
-                        new BufferedReader(new InputStreamReader(socket.getInputStream(), UTF_8));
-                    for (String rest : responses) {
-                      if (requests.lines().anyMatch(String::isEmpty) && !rest.equals(HANG_UP)) {
-                        socket
-                            .getOutputStream()
-                            .write(("HTTP/1.1 " + rest).replace("|", "\r\n").getBytes(UTF_8));
-                      }
-                    }
+            new FutureTask<>(() -> {
+              try (Socket socket = server.accept()) {
+                var requests =
+                    new BufferedReader(new InputStreamReader(socket.getInputStream(), UTF_8));
+                for (String rest : responses) {
+                  if (requests.lines().anyMatch(String::isEmpty) && !rest.equals(HANG_UP)) {
+                    socket
+                        .getOutputStream()
+                        .write(("HTTP/1.1 " + rest).replace("|", "\r\n").getBytes(UTF_8));
                   }
-                  return true;
-                }))
+                }
+              }
+              return true;
+            }))
         .start();
   }
 

@@ -19,11 +19,9 @@ class ResponseHeadTest {
             .getBytes(StandardCharsets.US_ASCII);
     ByteBuffer arrived = ByteBuffer.allocate(ResponseHead.MAX_BYTES).put(head);
 
-    assertThatThrownBy(
-            () ->
-                ResponseHead.parse(
-                    arrived,
-                    reason -> new FailureException(FailureCode.SOURCE_UNREACHABLE, reason)))
+    assertThatThrownBy(() ->
+            ResponseHead.parse(
+                arrived, reason -> new FailureException(FailureCode.SOURCE_UNREACHABLE, reason)))
         .hasMessage("its answer's head is malformed");
   }
 }

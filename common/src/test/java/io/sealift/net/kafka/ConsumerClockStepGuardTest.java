@@ -26,14 +26,12 @@ final class ConsumerClockStepGuardTest {
 
   @Test
   void aPollThatWaitsForTheWallClockIsEndedWhenThatGoesBack() {
-    assertThatThrownBy(
-            () ->
-                clock.poll(
-                    () -> {
-                      step(Duration.ofHours(-1));
-                      assertThat(woken).isTrue();
-                      throw new WakeupException();
-                    }))
+    assertThatThrownBy(() ->
+            clock.poll(() -> {
+              step(Duration.ofHours(-1));
+              assertThat(woken).isTrue();
+              throw new WakeupException();
+            }))
         .isInstanceOf(KafkaException.class)
         .isNotInstanceOf(WakeupException.class)
         .hasMessageContaining("went back");
@@ -67,12 +65,10 @@ final class ConsumerClockStepGuardTest {
   void aWakeupForAnotherReasonIsPassedOn() {
     WakeupException stop = new WakeupException();
 
-    assertThatThrownBy(
-            () ->
-                clock.poll(
-                    () -> {
-                      throw stop;
-                    }))
+    assertThatThrownBy(() ->
+            clock.poll(() -> {
+              throw stop;
+            }))
         .isSameAs(stop);
   }
 

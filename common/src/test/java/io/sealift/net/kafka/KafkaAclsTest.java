@@ -45,10 +45,9 @@ class KafkaAclsTest {
   void noAgentReadsATopicThatAnAgentWrites() {
     List<AclBinding> ofAgents =
         RULES.stream()
-            .filter(
-                rule ->
-                    rule.entry().principal().startsWith("User:agent-")
-                        && rule.pattern().resourceType() == ResourceType.TOPIC)
+            .filter(rule ->
+                rule.entry().principal().startsWith("User:agent-")
+                    && rule.pattern().resourceType() == ResourceType.TOPIC)
             .toList();
     List<String> written =
         ofAgents.stream()
@@ -77,12 +76,11 @@ class KafkaAclsTest {
         .filteredOn(rule -> rule.pattern().resourceType() == ResourceType.CLUSTER)
         .filteredOn(rule -> !rule.entry().principal().equals("User:coordinator"))
         .isNotEmpty()
-        .allSatisfy(
-            rule -> {
-              assertThat(rule.entry().principal()).isEqualTo("User:monitor");
-              assertThat(rule.entry().operation())
-                  .isIn(AclOperation.DESCRIBE, AclOperation.DESCRIBE_CONFIGS);
-            });
+        .allSatisfy(rule -> {
+          assertThat(rule.entry().principal()).isEqualTo("User:monitor");
+          assertThat(rule.entry().operation())
+              .isIn(AclOperation.DESCRIBE, AclOperation.DESCRIBE_CONFIGS);
+        });
     assertThat(rightsOf("monitor")).noneMatch(right -> right.matches("(READ|WRITE|ALTER).*"));
   }
 
@@ -98,13 +96,12 @@ class KafkaAclsTest {
   @Test
   void onlyACoordinatorWritesTasksDirectivesAndTheJournal() {
     assertThat(RULES)
-        .filteredOn(
-            rule ->
-                rule.entry().operation() == AclOperation.WRITE
-                    && rule.pattern()
-                        .name()
-                        .matches(
-                            "sealift\\.(copy-tasks\\..*|directives|journal|archive|commands|nonces)"))
+        .filteredOn(rule ->
+            rule.entry().operation() == AclOperation.WRITE
+                && rule.pattern()
+                    .name()
+                    .matches(
+                        "sealift\\.(copy-tasks\\..*|directives|journal|archive|commands|nonces)"))
         .isNotEmpty()
         .allSatisfy(rule -> assertThat(rule.entry().principal()).isEqualTo("User:coordinator"));
   }

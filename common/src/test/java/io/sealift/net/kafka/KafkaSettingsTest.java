@@ -117,10 +117,8 @@ class KafkaSettingsTest {
     assertThat(new KafkaSettings("k:9092", Map.of("ssl.truststore.certificates", chain)).admin())
         .containsEntry("ssl.truststore.certificates", chain);
     assertThatIllegalArgumentException()
-        .isThrownBy(
-            () ->
-                new KafkaSettings(
-                    "k:9092", Map.of("ssl.keystore.key", "x".repeat((256 << 10) + 1))))
+        .isThrownBy(() ->
+            new KafkaSettings("k:9092", Map.of("ssl.keystore.key", "x".repeat((256 << 10) + 1))))
         .withMessage("ssl.keystore.key: must have at most 262144 characters");
   }
 

@@ -31,20 +31,19 @@ class TombstoneExpiryGuardTest {
   private boolean wasTooLong(Instant... records) {
     return absence.hasLaggedTooLong(
         Stream.of(records)
-            .map(
-                at ->
-                    new ConsumerRecord<>(
-                        "t",
-                        0,
-                        0,
-                        at.toEpochMilli(),
-                        TimestampType.LOG_APPEND_TIME,
-                        0,
-                        0,
-                        "k",
-                        "v",
-                        new RecordHeaders(),
-                        Optional.empty()))
+            .map(at ->
+                new ConsumerRecord<>(
+                    "t",
+                    0,
+                    0,
+                    at.toEpochMilli(),
+                    TimestampType.LOG_APPEND_TIME,
+                    0,
+                    0,
+                    "k",
+                    "v",
+                    new RecordHeaders(),
+                    Optional.empty()))
             .toList());
   }
 

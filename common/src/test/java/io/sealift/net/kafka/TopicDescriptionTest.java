@@ -14,12 +14,11 @@ class TopicDescriptionTest {
   @Test
   void withReplicasOneMayBeLostAndNoneMayLag() {
     assertThat(TopicDescription.all(Topics.DEFAULT, REGIONS, (short) 3))
-        .allSatisfy(
-            topic ->
-                assertThat(topic.config())
-                    .containsEntry("min.insync.replicas", "2")
-                    .containsEntry("unclean.leader.election.enable", "false")
-                    .doesNotContainKey("flush.messages"));
+        .allSatisfy(topic ->
+            assertThat(topic.config())
+                .containsEntry("min.insync.replicas", "2")
+                .containsEntry("unclean.leader.election.enable", "false")
+                .doesNotContainKey("flush.messages"));
   }
 
   @Test

@@ -33,11 +33,10 @@ class ProxyHeaderReaderTest {
   private final int port =
       vertx
           .createHttpServer()
-          .requestHandler(
-              request ->
-                  request
-                      .response()
-                      .end(ConnectionGuard.connectionOf(request).address().getHostAddress()))
+          .requestHandler(request ->
+              request
+                  .response()
+                  .end(ConnectionGuard.connectionOf(request).address().getHostAddress()))
           .listen(0, "127.0.0.1")
           .await()
           .actualPort();

@@ -126,11 +126,10 @@ class AuditFileTest {
       List<Future<Object>> appended = new ArrayList<>();
       for (String line : lines) {
         appended.add(
-            threads.submit(
-                () -> {
-                  audit.append(line);
-                  return line;
-                }));
+            threads.submit(() -> {
+              audit.append(line);
+              return line;
+            }));
       }
       for (Future<Object> each : appended) {
         assertThat(each.get()).isNotNull();

@@ -108,10 +108,9 @@ class AuditTrailTest {
   @Test
   void aRecordThatIsNotWrittenIsCountedAndNobodyIsStopped() {
     AuditTrail trail =
-        trail(
-            line -> {
-              throw new IOException("No space left on device");
-            });
+        trail(line -> {
+          throw new IOException("No space left on device");
+        });
 
     trail.record(entry("m-1"));
     trail.record(entry("m-2"));

@@ -76,13 +76,12 @@ class BackupDirectoryTest {
 
   @Test
   void aFailedBackupLeavesNoFile() {
-    assertThatThrownBy(
-            () ->
-                directory.write(
-                    file -> {
-                      throw new IOException("full");
-                    },
-                    NOW))
+    assertThatThrownBy(() ->
+            directory.write(
+                file -> {
+                  throw new IOException("full");
+                },
+                NOW))
         .hasMessageContaining("full");
     assertThatThrownBy(() -> directory.write(file -> file.write(1), NOW))
         .hasMessageContaining("damaged");
@@ -104,14 +103,13 @@ class BackupDirectoryTest {
     add("a", 0, 1, 2);
     List<BackupDirectory.StoredBackup> all = directory.list();
 
-    assertThatThrownBy(
-            () ->
-                directory.pruneAround(
-                    NOW.plus(Duration.ofDays(99)),
-                    List.of(all.get(1).backup().id()),
-                    () -> {
-                      throw new IOException("No space left on device");
-                    }))
+    assertThatThrownBy(() ->
+            directory.pruneAround(
+                NOW.plus(Duration.ofDays(99)),
+                List.of(all.get(1).backup().id()),
+                () -> {
+                  throw new IOException("No space left on device");
+                }))
         .hasMessageContaining("No space");
 
     assertThat(directory.files()).containsExactly(all.get(0).file(), all.get(1).file());

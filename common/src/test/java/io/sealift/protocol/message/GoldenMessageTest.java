@@ -68,7 +68,7 @@ class GoldenMessageTest {
           "copy-request.dryRun",
           "copy-request.transfer");
 
-  private record Golden<M>(String name, M message, JsonMessageCodec<M> codec) {
+  record Golden<M>(String name, M message, JsonMessageCodec<M> codec) {
     byte[] encoded() {
       return codec.encode(message);
     }

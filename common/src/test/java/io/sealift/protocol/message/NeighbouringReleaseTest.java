@@ -38,10 +38,8 @@ class NeighbouringReleaseTest {
             DirectiveMessage.class,
             AgentMessage.class,
             ViewMessage.class)
-        .map(
-            family ->
-                Arguments.of(
-                    family, StrictJson.subtypesOf(family).map(StrictJson::nameOf).toList()));
+        .map(family ->
+            Arguments.of(family, StrictJson.subtypesOf(family).map(StrictJson::nameOf).toList()));
   }
 
   private static JsonNode golden(String name) throws Exception {

@@ -113,36 +113,35 @@ class TextSanitizerTest {
   @Test
   void anAgentWithALongKeyIsRefused() {
     Endpoint endpoint = new Endpoint("127.0.0.1", 7001);
-    assertThatThrownBy(
-            () ->
-                new AgentMessage.AgentRegistered(
-                    AGENT,
-                    NORTH,
-                    TestMessages.STORE,
-                    ProgramRelease.CURRENT,
-                    endpoint,
-                    endpoint,
-                    Optional.empty(),
-                    "ab",
-                    LONG,
-                    "cd",
-                    1,
-                    1,
-                    false,
-                    1,
-                    1,
-                    "native",
-                    1,
-                    StoreStatus.directory("/store"),
-                    KeyProtection.DEFAULT,
-                    Instant.EPOCH,
-                    Optional.empty(),
-                    Optional.empty(),
-                    Optional.empty(),
-                    Optional.empty(),
-                    Optional.empty(),
-                    Optional.empty(),
-                    Optional.empty()))
+    assertThatThrownBy(() ->
+            new AgentMessage.AgentRegistered(
+                AGENT,
+                NORTH,
+                TestMessages.STORE,
+                ProgramRelease.CURRENT,
+                endpoint,
+                endpoint,
+                Optional.empty(),
+                "ab",
+                LONG,
+                "cd",
+                1,
+                1,
+                false,
+                1,
+                1,
+                "native",
+                1,
+                StoreStatus.directory("/store"),
+                KeyProtection.DEFAULT,
+                Instant.EPOCH,
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty()))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("at most 200 characters");
   }

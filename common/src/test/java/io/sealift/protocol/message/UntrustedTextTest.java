@@ -173,7 +173,7 @@ class UntrustedTextTest {
   /** Whether the record is one text, and refuses a sentence. */
   private static boolean isId(Class<?> record) {
     try {
-      var unused = record.getConstructor(String.class).newInstance(ADVICE);
+      var _ = record.getConstructor(String.class).newInstance(ADVICE);
       return false;
     } catch (ReflectiveOperationException e) {
       return e.getCause() instanceof IllegalArgumentException;

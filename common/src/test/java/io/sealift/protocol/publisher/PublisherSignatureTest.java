@@ -102,10 +102,9 @@ class PublisherSignatureTest {
       changed[i] ^= (byte) (1 << (i % 8));
       assertThat(Stream.of(changed, Arrays.copyOf(whole, i)))
           .as("byte %d", i)
-          .allMatch(
-              bytes ->
-                  PublisherSignature.tryVerify(WEB, Base64.getEncoder().encodeToString(bytes))
-                      .isEmpty());
+          .allMatch(bytes ->
+              PublisherSignature.tryVerify(WEB, Base64.getEncoder().encodeToString(bytes))
+                  .isEmpty());
     }
   }
 

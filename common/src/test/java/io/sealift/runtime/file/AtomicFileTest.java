@@ -62,14 +62,13 @@ class AtomicFileTest {
     Path file = directory.resolve("ring");
     AtomicFile.writePrivate(file, "old");
 
-    assertThatThrownBy(
-            () ->
-                AtomicFile.writePrivate(
-                    file,
-                    output -> {
-                      output.write(1);
-                      throw new IOException("the disk is full");
-                    }))
+    assertThatThrownBy(() ->
+            AtomicFile.writePrivate(
+                file,
+                output -> {
+                  output.write(1);
+                  throw new IOException("the disk is full");
+                }))
         .hasMessage("the disk is full");
 
     assertThat(file).hasContent("old");

@@ -97,13 +97,12 @@ class ForeignDirectoryTest {
   @Test
   void swappingDirectoriesWinsNoFileOfRoot() throws Exception {
     FutureTask<Boolean> swaps =
-        new FutureTask<>(
-            () -> {
-              for (int i = 0; i < 10_000; i++) {
-                swap();
-              }
-              return true;
-            });
+        new FutureTask<>(() -> {
+          for (int i = 0; i < 10_000; i++) {
+            swap();
+          }
+          return true;
+        });
     new Thread(swaps).start();
     while (!swaps.isDone()) {
       new ServiceUser(OTHER).chownRecursively(foreign);
@@ -116,10 +115,8 @@ class ForeignDirectoryTest {
 
   @Test
   void aMissingNameHidesNoForeignDirectory() {
-    assertThatThrownBy(
-            () ->
-                RootPathChecks.requireSafeLocation(
-                    foreign.resolveSibling("missing/../foreign/link")))
+    assertThatThrownBy(() ->
+            RootPathChecks.requireSafeLocation(foreign.resolveSibling("missing/../foreign/link")))
         .isInstanceOf(UntrustedPathException.class);
   }
 

@@ -35,7 +35,7 @@ class CertificateAuthorityTest {
     PKIXParameters parameters = new PKIXParameters(Set.of(new TrustAnchor(anchor, null)));
     parameters.setRevocationEnabled(false);
     parameters.setDate(Date.from(NOW));
-    var unused =
+    var _ =
         CertPathValidator.getInstance("PKIX")
             .validate(
                 CertificateFactory.getInstance("X.509").generateCertPath(List.of(certificate)),

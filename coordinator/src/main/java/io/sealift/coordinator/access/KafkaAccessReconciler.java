@@ -196,10 +196,9 @@ public final class KafkaAccessReconciler implements KafkaAccessProvisioner, Auto
     return new DesiredAccess(
         regions,
         regions.stream()
-            .filter(
-                region ->
-                    !region.isRemoved()
-                        && !SuspendedRight.SuspendedRegion.isSet(state, region.region()))
+            .filter(region ->
+                !region.isRemoved()
+                    && !SuspendedRight.SuspendedRegion.isSet(state, region.region()))
             .collect(Collectors.toMap(Region::region, Region::principal)));
   }
 
@@ -271,20 +270,19 @@ public final class KafkaAccessReconciler implements KafkaAccessProvisioner, Auto
 
   @Override
   public CompletionStage<Optional<String>> delete(Region region) {
-    return runAsync(
-        () -> {
-          reconcile();
-          if (admin.isEmpty()) {
-            return clients.settings().hasTls() || clients.settings().usesSasl()
-                ? Optional.of("%s --remove %s".formatted(initKafkaCommand(), region.region()))
-                : Optional.empty();
-          }
-          runtime.sleep(TOPIC_DELETION_DELAY);
-          if (!replica.regions().contains(region.region())) {
-            admin.get().deleteTopics(List.of(region.region()));
-          }
-          return Optional.empty();
-        });
+    return runAsync(() -> {
+      reconcile();
+      if (admin.isEmpty()) {
+        return clients.settings().hasTls() || clients.settings().usesSasl()
+            ? Optional.of("%s --remove %s".formatted(initKafkaCommand(), region.region()))
+            : Optional.empty();
+      }
+      runtime.sleep(TOPIC_DELETION_DELAY);
+      if (!replica.regions().contains(region.region())) {
+        admin.get().deleteTopics(List.of(region.region()));
+      }
+      return Optional.empty();
+    });
   }
 
   private <T> CompletionStage<T> runAsync(AdminCall<T> change) {

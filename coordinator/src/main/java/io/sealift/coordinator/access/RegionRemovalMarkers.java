@@ -25,13 +25,12 @@ public record RegionRemovalMarkers(Path directory) {
     return Directories.list(directory).stream()
         .map(file -> FILE_NAME.matcher(String.valueOf(file.getFileName())))
         .filter(Matcher::matches)
-        .map(
-            matcher ->
-                new Region(
-                    new RegionId(matcher.group(1)),
-                    Integer.parseInt(matcher.group(2)),
-                    Region.Status.REMOVED,
-                    Optional.empty()))
+        .map(matcher ->
+            new Region(
+                new RegionId(matcher.group(1)),
+                Integer.parseInt(matcher.group(2)),
+                Region.Status.REMOVED,
+                Optional.empty()))
         .toList();
   }
 

@@ -27,11 +27,10 @@ public record AccessKeyFactory(SecretSealer sealer, IdSource ids) {
   public boolean hasSecret(Account.StoredAccessKey key, String secret) {
     return sealer
         .unseal(key.id(), key.sealedSecret())
-        .filter(
-            storedSecret ->
-                MessageDigest.isEqual(
-                    storedSecret.getBytes(StandardCharsets.UTF_8),
-                    secret.getBytes(StandardCharsets.UTF_8)))
+        .filter(storedSecret ->
+            MessageDigest.isEqual(
+                storedSecret.getBytes(StandardCharsets.UTF_8),
+                secret.getBytes(StandardCharsets.UTF_8)))
         .isPresent();
   }
 

@@ -230,28 +230,22 @@ public final class AccessKeyRestrictions {
         job ->
             seedKey
                 .map(key -> key.canSee(job))
-                .or(
-                    () ->
-                        CopyKeyRestrictions.of(state, caller.accessKeyId())
-                            .map(key -> key.canSee(job)))
+                .or(() ->
+                    CopyKeyRestrictions.of(state, caller.accessKeyId()).map(key -> key.canSee(job)))
                 .orElseGet(() -> isImportOf(state, caller, job));
-    pathParameters.forEach(
-        (field, id) -> {
-          boolean isCovered =
-              switch (field) {
-                case "imageId" -> state.image(id).filter(isImageInScope).isPresent();
-                case "jobId" -> state.job(id).filter(isJobInScope).isPresent();
-                case "keyId" ->
-                    state
-                        .key(id)
-                        .filter(key -> caller.covers(key.description().region()))
-                        .isPresent();
-                default -> true;
-              };
-          if (!isCovered) {
-            throw RefusedException.notFound(field, "there is no " + id);
-          }
-        });
+    pathParameters.forEach((field, id) -> {
+      boolean isCovered =
+          switch (field) {
+            case "imageId" -> state.image(id).filter(isImageInScope).isPresent();
+            case "jobId" -> state.job(id).filter(isJobInScope).isPresent();
+            case "keyId" ->
+                state.key(id).filter(key -> caller.covers(key.description().region())).isPresent();
+            default -> true;
+          };
+      if (!isCovered) {
+        throw RefusedException.notFound(field, "there is no " + id);
+      }
+    });
   }
 
   /**
@@ -262,17 +256,14 @@ public final class AccessKeyRestrictions {
     return job.kind() == JobKind.IMPORT
         && job.account().equals(caller.account())
         && state.targets(job).stream()
-            .allMatch(
-                target ->
-                    caller.covers(target.region())
-                        && target
-                            .image(state)
-                            .map(caller::covers)
-                            .or(
-                                () ->
-                                    job.imageVersion()
-                                        .map(version -> caller.covers(version.nameId())))
-                            .orElse(true));
+            .allMatch(target ->
+                caller.covers(target.region())
+                    && target
+                        .image(state)
+                        .map(caller::covers)
+                        .or(() ->
+                            job.imageVersion().map(version -> caller.covers(version.nameId())))
+                        .orElse(true));
   }
 
   /**

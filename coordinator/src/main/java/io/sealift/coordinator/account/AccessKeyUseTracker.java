@@ -69,17 +69,16 @@ public final class AccessKeyUseTracker {
    * retries.
    */
   public void flush(ClusterStateReplica replica, CommandSender sender) {
-    replica.visit(
-        state ->
-            unsavedUses
-                .entrySet()
-                .removeIf(use -> !state.accessKeys().isNewUse(use.getKey(), use.getValue())));
+    replica.visit(state ->
+        unsavedUses
+            .entrySet()
+            .removeIf(use -> !state.accessKeys().isNewUse(use.getKey(), use.getValue())));
     Map<String, Instant> batch =
         unsavedUses.entrySet().stream()
             .limit(BATCH_SIZE)
             .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
     if (!batch.isEmpty()) {
-      var unused =
+      var _ =
           sender.send(
               Account.FIRST_ADMINISTRATOR,
               new TraceParentFactory().newTrace(),

@@ -184,13 +184,12 @@ public final class Authenticator {
     }
     return nonceLog
         .claim(signatureInfo.accessKeyId(), signatureInfo.nonce(), expires)
-        .thenApply(
-            isFirst -> {
-              if (!isFirst) {
-                throw new RefusedException(RefusalReason.NONCE_USED, NONCE_HEADER);
-              }
-              return authentication;
-            });
+        .thenApply(isFirst -> {
+          if (!isFirst) {
+            throw new RefusedException(RefusalReason.NONCE_USED, NONCE_HEADER);
+          }
+          return authentication;
+        });
   }
 
   /** Returns the access key id that an {@code Authorization} header claims, or an empty text. */

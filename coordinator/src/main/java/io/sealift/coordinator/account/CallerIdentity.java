@@ -40,11 +40,10 @@ public record CallerIdentity(
   static CallerIdentity of(Account account, Account.StoredAccessKey key) {
     AccountRole role =
         key.scope()
-            .map(
-                scope ->
-                    scope.allow() != KeyPermission.PULL && account.role() != AccountRole.VIEWER
-                        ? AccountRole.OPERATOR
-                        : AccountRole.VIEWER)
+            .map(scope ->
+                scope.allow() != KeyPermission.PULL && account.role() != AccountRole.VIEWER
+                    ? AccountRole.OPERATOR
+                    : AccountRole.VIEWER)
             .orElse(account.role());
     return new CallerIdentity(
         account.accountId(), role, key.id(), true, key.scope(), key.expiresAt());

@@ -47,15 +47,14 @@ final class CredentialLookup {
       if (!signatureMatches) {
         throw new RefusedException(RefusalReason.WRONG_SIGNATURE, field);
       }
-      return identity.orElseThrow(
-          () ->
-              status == Status.SUSPENDED
-                  ? new RefusedException(RefusalReason.SUSPENDED_ACCESS_KEY, field)
-                      .remedy(
-                          "an administrator must log in with the coordinator's new"
-                              + " administrator.env, and run",
-                          "confirm-restore")
-                  : new RefusedException(RefusalReason.DISABLED_ACCESS_KEY, field));
+      return identity.orElseThrow(() ->
+          status == Status.SUSPENDED
+              ? new RefusedException(RefusalReason.SUSPENDED_ACCESS_KEY, field)
+                  .remedy(
+                      "an administrator must log in with the coordinator's new"
+                          + " administrator.env, and run",
+                      "confirm-restore")
+              : new RefusedException(RefusalReason.DISABLED_ACCESS_KEY, field));
     }
   }
 

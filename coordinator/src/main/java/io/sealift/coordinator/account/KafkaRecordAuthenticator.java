@@ -109,10 +109,9 @@ public final class KafkaRecordAuthenticator implements CopyRequestAuthenticator 
   private static void requireRecentDate(String text, Instant now) throws MessageFormatException {
     Instant date =
         SignatureDateParser.parse(text)
-            .orElseThrow(
-                () ->
-                    new MessageFormatException(
-                        KafkaRecordSignature.DATE + ": " + SignatureDateParser.FORMAT_HINT));
+            .orElseThrow(() ->
+                new MessageFormatException(
+                    KafkaRecordSignature.DATE + ": " + SignatureDateParser.FORMAT_HINT));
     if (date.isBefore(now.minus(MAX_AGE)) || date.isAfter(now.plus(MAX_CLOCK_SKEW))) {
       throw new MessageFormatException(
           KafkaRecordSignature.DATE + ": must be within the last day by this server's clock");

@@ -126,11 +126,10 @@ public final class ApiServer implements AutoCloseable {
   private static HttpServer newServer(Vertx vertx, HttpServerOptions options) {
     return vertx
         .createHttpServer(options)
-        .connectionHandler(
-            connection -> {
-              StrictRequestDecoder.decode(connection, options.getHttp1Config());
-              ConnectionGuard.installHandlers(connection);
-            });
+        .connectionHandler(connection -> {
+          StrictRequestDecoder.decode(connection, options.getHttp1Config());
+          ConnectionGuard.installHandlers(connection);
+        });
   }
 
   private static TunnelAdmission newTunnelAdmission(ApiServices services) {
@@ -226,7 +225,7 @@ public final class ApiServer implements AutoCloseable {
   public void startOnLoopback(Optional<Integer> port) throws IOException, InterruptedException {
     hasLoopback = port.isPresent();
     if (hasLoopback) {
-      int unused = listen(newPlainServer.get(), "127.0.0.1", port.get());
+      var _ = listen(newPlainServer.get(), "127.0.0.1", port.get());
     }
   }
 

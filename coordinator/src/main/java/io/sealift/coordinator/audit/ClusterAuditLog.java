@@ -75,26 +75,22 @@ public record ClusterAuditLog(
       results.put(position.getKey(), findIn(position.getKey(), own));
     }
     return CompletableFuture.allOf(results.values().toArray(CompletableFuture[]::new))
-        .thenApply(
-            done -> {
-              Map<String, Cursor> cursors = new TreeMap<>();
-              Set<String> missing = new TreeSet<>(roster.absent());
-              results.forEach(
-                  (id, result) ->
-                      result
-                          .join()
-                          .ifPresentOrElse(
-                              found ->
-                                  cursors.put(
-                                      id, new Cursor(found, positions.getOrDefault(id, ""))),
-                              () -> missing.add(id)));
-              List<JsonNode> records =
-                  merge(cursors.values(), question.limit().orElse(Question.MAX_LIMIT));
-              return new Found(
-                  records,
-                  next(cursors),
-                  Optional.of(List.copyOf(missing)).filter(ids -> !ids.isEmpty()));
-            });
+        .thenApply(done -> {
+          Map<String, Cursor> cursors = new TreeMap<>();
+          Set<String> missing = new TreeSet<>(roster.absent());
+          results.forEach((id, result) ->
+              result
+                  .join()
+                  .ifPresentOrElse(
+                      found -> cursors.put(id, new Cursor(found, positions.getOrDefault(id, ""))),
+                      () -> missing.add(id)));
+          List<JsonNode> records =
+              merge(cursors.values(), question.limit().orElse(Question.MAX_LIMIT));
+          return new Found(
+              records,
+              next(cursors),
+              Optional.of(List.copyOf(missing)).filter(ids -> !ids.isEmpty()));
+        });
   }
 
   private CompletableFuture<Optional<Found>> findIn(String coordinatorId, Question question)
@@ -152,9 +148,8 @@ public record ClusterAuditLog(
       return cursors.values().iterator().next().continuation();
     }
     List<String> positions = new ArrayList<>();
-    cursors.forEach(
-        (id, cursor) ->
-            cursor.continuation().ifPresent(record -> positions.add(id + "=" + record)));
+    cursors.forEach((id, cursor) ->
+        cursor.continuation().ifPresent(record -> positions.add(id + "=" + record)));
     return Optional.of(String.join(",", positions)).filter(text -> !text.isEmpty());
   }
 }

@@ -64,10 +64,9 @@ record BackupRoundResult(
     return Stream.concat(
             own.stream().map(stored -> toFileJson(stored, true)),
             regions.stream()
-                .flatMap(
-                    region ->
-                        region.stored().stream()
-                            .map(stored -> toFileJson(stored, region.uses(stored)))))
+                .flatMap(region ->
+                    region.stored().stream()
+                        .map(stored -> toFileJson(stored, region.uses(stored)))))
         .toList();
   }
 
@@ -259,12 +258,11 @@ record BackupRoundResult(
     Optional<String> failureReason =
         region
             .failure()
-            .or(
-                () ->
-                    region
-                        .report()
-                        .flatMap(BackupsChecked::failure)
-                        .map(reason -> reason.attributedTo(region.id())));
+            .or(() ->
+                region
+                    .report()
+                    .flatMap(BackupsChecked::failure)
+                    .map(reason -> reason.attributedTo(region.id())));
     if (failureReason.isPresent()) {
       return status.toJson(BackupState.FAILED, failureReason.get());
     }

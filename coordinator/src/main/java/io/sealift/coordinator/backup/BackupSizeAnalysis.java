@@ -23,10 +23,8 @@ final class BackupSizeAnalysis {
    */
   static String largestGroup(Collection<Entity> entities) {
     Map<String, Long> bytesByGroup = new TreeMap<>();
-    entities.forEach(
-        entity ->
-            bytesByGroup.merge(
-                groupOf(entity), (long) JournalCodec.encode(entity).length, Long::sum));
+    entities.forEach(entity ->
+        bytesByGroup.merge(groupOf(entity), (long) JournalCodec.encode(entity).length, Long::sum));
     return bytesByGroup.entrySet().stream()
         .max(Map.Entry.comparingByValue())
         .map(Map.Entry::getKey)
@@ -34,24 +32,18 @@ final class BackupSizeAnalysis {
   }
 
   private static String groupOf(Entity entity) {
-    if (entity instanceof FollowingHost host) {
-      return "the host reports of account %s in %s"
-          .formatted(host.account(), host.report().region());
-    } else if (entity instanceof Hold hold) {
-      return "the holds of access key " + String.join(", ", hold.accessKeys());
-    } else if (entity instanceof RegionKey key) {
-      return "the keys of region " + key.description().region();
-    } else if (entity instanceof CopyJob job) {
-      return "the jobs of account " + job.account();
-    } else if (entity instanceof TargetCopy target) {
-      return "the jobs of account " + target.account();
-    } else if (entity instanceof Image image) {
-      return "the images of account " + image.account();
-    } else if (entity instanceof Snapshot snapshot) {
-      return "the images of account " + snapshot.account();
-    }
-    // Group other records by the first two path elements of their journal key: the record type and,
-    // for aliases, groups and names, the account.
-    return "the records " + entity.key().replaceFirst("^([^/]+/([^/]+/)?).*", "$1");
+    return switch (entity) {
+      case FollowingHost host ->
+          "the host reports of account %s in %s".formatted(host.account(), host.report().region());
+      case Hold hold -> "the holds of access key " + String.join(", ", hold.accessKeys());
+      case RegionKey key -> "the keys of region " + key.description().region();
+      case CopyJob job -> "the jobs of account " + job.account();
+      case TargetCopy target -> "the jobs of account " + target.account();
+      case Image image -> "the images of account " + image.account();
+      case Snapshot snapshot -> "the images of account " + snapshot.account();
+      // Group other records by the first two path elements of their journal key: the record type
+      // and, for aliases, groups and names, the account.
+      default -> "the records " + entity.key().replaceFirst("^([^/]+/([^/]+/)?).*", "$1");
+    };
   }
 }

@@ -177,11 +177,10 @@ public final class ClusterBackupService implements AutoCloseable {
         finishRound(BackupRoundResult.withoutKey(List.copyOf(regions.values())), clock, true);
         return;
       }
-      regions.forEach(
-          (synchronizer, region) ->
-              synchronizer
-                  .requestIfDue(region, recovery.get().keys(), isForced, clock)
-                  .ifPresent(message -> sites.sender().accept(region.id(), message)));
+      regions.forEach((synchronizer, region) ->
+          synchronizer
+              .requestIfDue(region, recovery.get().keys(), isForced, clock)
+              .ifPresent(message -> sites.sender().accept(region.id(), message)));
       saveAndSend(recovery.get(), regions, sites, clock);
     } catch (IOException e) {
       finishRound(result.failed(Directories.reason(e)), clock, true);
@@ -193,11 +192,10 @@ public final class ClusterBackupService implements AutoCloseable {
   private Map<SiteBackupSynchronizer, RegionBackupStatus> updateRegions(
       SiteChannel sites, BackupClockReadings clock) throws IOException {
     List<Region> active =
-        replica.read(
-            state ->
-                state.all(Region.class, Region.KIND).stream()
-                    .filter(region -> !region.isRemoved())
-                    .toList());
+        replica.read(state ->
+            state.all(Region.class, Region.KIND).stream()
+                .filter(region -> !region.isRemoved())
+                .toList());
     synchronizers.keySet().retainAll(active);
     Map<SiteBackupSynchronizer, RegionBackupStatus> regions = new LinkedHashMap<>();
     for (Region region : active) {

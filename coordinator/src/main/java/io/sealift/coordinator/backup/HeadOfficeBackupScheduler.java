@@ -150,9 +150,8 @@ final class HeadOfficeBackupScheduler {
       if (!isForced
           && failure.isEmpty()
           && currentBackup
-              .filter(
-                  candidate ->
-                      !clock.isOlderThan(candidate.storedAt(), BackupClockReadings.BACKUP_INTERVAL))
+              .filter(candidate ->
+                  !clock.isOlderThan(candidate.storedAt(), BackupClockReadings.BACKUP_INTERVAL))
               .isPresent()) {
         dueSince = Optional.empty();
       } else if (isForced || hasDelayElapsed(isOwner, stateHash, clock.monotonic())) {

@@ -47,10 +47,9 @@ public record HeadOfficeBackupSource(
     // Omit checkedAt, so that testing the recovery key does not trigger a new backup. A restore
     // sets the field again.
     PublicRecoveryKeyFile.read(dataDirectory)
-        .ifPresent(
-            recovery ->
-                coordinatorFiles.put(
-                    RECOVERY, StrictJson.bytes(recovery.withCheckedAt(Optional.empty()))));
+        .ifPresent(recovery ->
+            coordinatorFiles.put(
+                RECOVERY, StrictJson.bytes(recovery.withCheckedAt(Optional.empty()))));
     if (Files.exists(dataDirectory.administratorFile())) {
       coordinatorFiles.put(ADMINISTRATOR, Files.readAllBytes(dataDirectory.administratorFile()));
     }

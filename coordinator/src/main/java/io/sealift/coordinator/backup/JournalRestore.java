@@ -14,12 +14,10 @@ import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Future;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.apache.kafka.clients.producer.ProducerConfig;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.KafkaException;
 import org.jspecify.annotations.Nullable;
 
@@ -107,7 +105,7 @@ public final class JournalRestore {
                 new ProducerRecord<>(
                     topics.journal(), 0, record.key(), record.value(), record.headers());
             // If a send fails, the commit fails with the reason.
-            Future<RecordMetadata> unused = producer.send(copy);
+            var _ = producer.send(copy);
           });
       producer.commitTransaction();
     } catch (KafkaException e) {
@@ -131,14 +129,13 @@ public final class JournalRestore {
     Map<String, Optional<Entity>> records = new LinkedHashMap<>();
     records.put(EngineClaim.KEY, Optional.of(new EngineClaim(generation, "restore", now)));
     records.putAll(restoreRecords.records(administratorKey, now));
-    records.forEach(
-        (key, entity) -> {
-          ProducerRecord<String, byte @Nullable []> record =
-              new ProducerRecord<>(
-                  Topics.DEFAULT.journal(), 0, key, entity.map(JournalCodec::encode).orElse(null));
-          record.headers().add(JournalCodec.GENERATION_HEADER, JournalCodec.encode(generation));
-          sink.accept(record);
-        });
+    records.forEach((key, entity) -> {
+      ProducerRecord<String, byte @Nullable []> record =
+          new ProducerRecord<>(
+              Topics.DEFAULT.journal(), 0, key, entity.map(JournalCodec::encode).orElse(null));
+      record.headers().add(JournalCodec.GENERATION_HEADER, JournalCodec.encode(generation));
+      sink.accept(record);
+    });
   }
 
   /**

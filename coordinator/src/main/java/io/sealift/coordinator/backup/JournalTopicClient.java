@@ -91,13 +91,12 @@ public record JournalTopicClient(KafkaClients kafka, RoleRuntime runtime) {
       throws IOException {
     CompactingBackupWriter writer = new CompactingBackupWriter(new JournalBackupWriter(output));
     JournalSummary summary = new JournalSummary();
-    read(
-        (key, value, headers) -> {
-          writer.write(key, value, headers);
-          if (key.equals(EngineClaim.KEY) || key.startsWith(Account.KIND)) {
-            summary.read(key, value, headers, (validKey, entity) -> {});
-          }
-        });
+    read((key, value, headers) -> {
+      writer.write(key, value, headers);
+      if (key.equals(EngineClaim.KEY) || key.startsWith(Account.KIND)) {
+        summary.read(key, value, headers, (validKey, entity) -> {});
+      }
+    });
     if (summary.generation().equals(EngineGeneration.NONE)
         || summary.generation().compareTo(minGeneration) < 0) {
       throw new IOException("the journal is empty or has lost records: run sealift restore FILE");
@@ -140,7 +139,7 @@ public record JournalTopicClient(KafkaClients kafka, RoleRuntime runtime) {
       throws IOException, InterruptedException {
     ClusterProvisioner provisioner = new ClusterProvisioner(kafka.settings());
     try {
-      List<String> unused = provisioner.deleteJournal();
+      var _ = provisioner.deleteJournal();
       provisioner.provision(
           provisioner.requirements(regions, List.of(), replicationFactor), regionsWithAcls);
     } catch (IOException e) {
@@ -158,10 +157,9 @@ public record JournalTopicClient(KafkaClients kafka, RoleRuntime runtime) {
     // If Kafka has fenced the restore's producer, a coordinator is running. The earlier check can
     // miss a coordinator that had not connected yet.
     if (Stream.<Throwable>iterate(cause, Objects::nonNull, Throwable::getCause)
-        .anyMatch(
-            throwable ->
-                throwable instanceof ProducerFencedException
-                    || throwable instanceof InvalidProducerEpochException)) {
+        .anyMatch(throwable ->
+            throwable instanceof ProducerFencedException
+                || throwable instanceof InvalidProducerEpochException)) {
       return new IOException(
           "a coordinator is running: stop all coordinators, and run this command again", cause);
     }

@@ -94,12 +94,8 @@ record RegionBackupStatus(
   Optional<BackupRotation.RemoteSite> asRemoteSite(PublicRecoveryKey key) {
     return report
         .filter(ignored -> !isLocal)
-        .map(
-            lastReport ->
-                new BackupRotation.RemoteSite(
-                    id,
-                    lastReport.held(),
-                    lastReport.receiving().isPresent(),
-                    isOnline && pins(key)));
+        .map(lastReport ->
+            new BackupRotation.RemoteSite(
+                id, lastReport.held(), lastReport.receiving().isPresent(), isOnline && pins(key)));
   }
 }

@@ -180,10 +180,9 @@ final class SiteBackupSynchronizer {
     boolean isFresh =
         status
             .latestBackup()
-            .filter(
-                last ->
-                    last.backup().isFor(keys.current())
-                        && !clock.isOlderThan(last.storedAt(), BackupClockReadings.BACKUP_INTERVAL))
+            .filter(last ->
+                last.backup().isFor(keys.current())
+                    && !clock.isOlderThan(last.storedAt(), BackupClockReadings.BACKUP_INTERVAL))
             .isPresent();
     boolean hasFailed =
         failure.isPresent() || status.report().flatMap(BackupsChecked::failure).isPresent();
@@ -221,10 +220,9 @@ final class SiteBackupSynchronizer {
     SealedBackup backup =
         headOfficeBackups.stream()
             .map(StoredBackup::backup)
-            .filter(
-                candidate ->
-                    siteReport.receiving().equals(Optional.of(candidate.id()))
-                        && siteReport.receivedBytes() < candidate.size())
+            .filter(candidate ->
+                siteReport.receiving().equals(Optional.of(candidate.id()))
+                    && siteReport.receivedBytes() < candidate.size())
             .findFirst()
             .orElse(headOfficeBackups.get(0).backup());
     int offset =

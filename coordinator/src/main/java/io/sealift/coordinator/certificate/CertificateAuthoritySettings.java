@@ -64,13 +64,9 @@ public record CertificateAuthoritySettings(
   public static Optional<CertificateAuthoritySettings> of(ConfigValues values) {
     return values
         .find(DIRECTORY)
-        .map(
-            directory ->
-                new CertificateAuthoritySettings(
-                    directory,
-                    values.get(LIFETIME),
-                    values.find(JOIN_URL),
-                    values.find(JOIN_KAFKA)));
+        .map(directory ->
+            new CertificateAuthoritySettings(
+                directory, values.get(LIFETIME), values.find(JOIN_URL), values.find(JOIN_KAFKA)));
   }
 
   /**
@@ -99,17 +95,14 @@ public record CertificateAuthoritySettings(
 
   /** Returns the login for an access key, or empty if {@code authority.join-url} is not set. */
   public Optional<LoginString> login(AccessKey key, Instant now) {
-    return joinUrl.map(
-        url -> {
-          try {
-            return new LoginString(
-                url.contains("://") ? url : "https://" + url,
-                key,
-                openDirectory(now).authorities());
-          } catch (IOException e) {
-            throw new UncheckedIOException(e);
-          }
-        });
+    return joinUrl.map(url -> {
+      try {
+        return new LoginString(
+            url.contains("://") ? url : "https://" + url, key, openDirectory(now).authorities());
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+    });
   }
 
   public CertificateDirectory openDirectory(Instant now) {

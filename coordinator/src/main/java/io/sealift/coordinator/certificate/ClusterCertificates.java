@@ -20,7 +20,6 @@ import io.sealift.protocol.message.DirectiveMessage;
 import io.sealift.runtime.schedule.RoleRuntime;
 import io.sealift.runtime.schedule.Worker;
 import io.sealift.runtime.telemetry.CertificateGauges;
-import io.sealift.security.authority.CertificateAuthority;
 import io.sealift.security.authority.CertificateDirectory;
 import io.sealift.security.tls.CertificateExpiry;
 import io.sealift.security.tls.CertificateExpiryLog;
@@ -102,11 +101,10 @@ public final class ClusterCertificates implements AutoCloseable {
    * @throws RefusedException with {@code CONFLICT} if this coordinator has no authority
    */
   public CertificateAuthoritySettings requireAuthority() {
-    return authority.orElseThrow(
-        () ->
-            RefusedException.conflict(
-                "authority",
-                "this coordinator signs no certificates, because authority.directory is not set"));
+    return authority.orElseThrow(() ->
+        RefusedException.conflict(
+            "authority",
+            "this coordinator signs no certificates, because authority.directory is not set"));
   }
 
   /** Kafka's address for sites and producers, and the names of the topics. */
@@ -164,12 +162,10 @@ public final class ClusterCertificates implements AutoCloseable {
   public void watchKafka(KafkaSettings settings, MeterRegistry meters) throws IOException {
     startRenewals();
     ReloadingCertificate.open(settings.clientCertificate(), clock.instant())
-        .ifPresent(
-            clientCertificate -> {
-              CertificateGauges.register(
-                  meters, "kafka-client", clock, clientCertificate::expiresAt);
-              watch(Holder.KAFKA_CLIENT, clientCertificate::current);
-            });
+        .ifPresent(clientCertificate -> {
+          CertificateGauges.register(meters, "kafka-client", clock, clientCertificate::expiresAt);
+          watch(Holder.KAFKA_CLIENT, clientCertificate::current);
+        });
     brokerMonitor = Optional.of(BrokerCertificateMonitor.start(settings, meters, clock));
   }
 
@@ -194,7 +190,7 @@ public final class ClusterCertificates implements AutoCloseable {
   private void startRenewals() throws IOException {
     if (authority.isPresent()) {
       CertificateAuthoritySettings authoritySettings = authority.get();
-      CertificateAuthority unused = authoritySettings.openDirectory(clock.instant()).authority();
+      var _ = authoritySettings.openDirectory(clock.instant()).authority();
       renewFiles(authoritySettings);
       Duration checkInterval =
           Collections.min(
@@ -206,10 +202,8 @@ public final class ClusterCertificates implements AutoCloseable {
 
   /** Starts the background tasks that renew the agents' certificates and log expiry warnings. */
   public void start(Sender sender) {
-    authority.ifPresent(
-        authority ->
-            timer.repeat(
-                MIN_CHECK_INTERVAL, MIN_CHECK_INTERVAL, () -> renewAgents(authority, sender)));
+    authority.ifPresent(authority ->
+        timer.repeat(MIN_CHECK_INTERVAL, MIN_CHECK_INTERVAL, () -> renewAgents(authority, sender)));
     timer.repeat(MAX_CHECK_INTERVAL.dividedBy(2), MAX_CHECK_INTERVAL, this::logExpiryWarnings);
   }
 
@@ -241,9 +235,8 @@ public final class ClusterCertificates implements AutoCloseable {
   private boolean belongsToRegion(AgentCertificates.PresentedCertificate presented) {
     return replica
         .read(state -> Region.active(state, presented.agent().region()))
-        .filter(
-            region ->
-                region.principal().equals(TlsCertificate.commonNameOf(presented.certificate())))
+        .filter(region ->
+            region.principal().equals(TlsCertificate.commonNameOf(presented.certificate())))
         .isPresent();
   }
 
@@ -281,12 +274,11 @@ public final class ClusterCertificates implements AutoCloseable {
   private void logExpiryWarnings() {
     list().stream()
         .filter(CertificateJson::needsUser)
-        .forEach(
-            certificate ->
-                expiryLog.warn(
-                    "the certificate of " + certificate.holder(),
-                    certificate.expiresAt(),
-                    clock.instant()));
+        .forEach(certificate ->
+            expiryLog.warn(
+                "the certificate of " + certificate.holder(),
+                certificate.expiresAt(),
+                clock.instant()));
   }
 
   /**
@@ -303,16 +295,13 @@ public final class ClusterCertificates implements AutoCloseable {
    */
   public List<CertificateInUse> inUse() {
     List<CertificateInUse> certificates = new ArrayList<>();
-    ownCertificates.forEach(
-        (holder, supplier) ->
-            certificates.add(
-                describe(holder, holder.displayName(), Optional.empty(), supplier.get())));
+    ownCertificates.forEach((holder, supplier) ->
+        certificates.add(describe(holder, holder.displayName(), Optional.empty(), supplier.get())));
     brokerMonitor
         .map(BrokerCertificateMonitor::certificates)
         .orElse(Map.of())
-        .forEach(
-            (name, certificate) ->
-                certificates.add(describe(Holder.BROKER, name, Optional.empty(), certificate)));
+        .forEach((name, certificate) ->
+            certificates.add(describe(Holder.BROKER, name, Optional.empty(), certificate)));
     for (AgentCertificates.PresentedCertificate presented :
         agentCertificates.earliestExpiringPerRegion()) {
       RegionId region = presented.agent().region();
@@ -347,13 +336,12 @@ public final class ClusterCertificates implements AutoCloseable {
             .map(authority -> authority.lifetime().dividedBy(3))
             // For an externally renewed certificate, warn only in the last quarter of its lifetime,
             // because Certbot renews it when a third is left.
-            .or(
-                () ->
-                    Optional.of(
-                        Duration.between(
-                                certificate.getNotBefore().toInstant(),
-                                CertificateExpiry.of(certificate))
-                            .dividedBy(4)))
+            .or(() ->
+                Optional.of(
+                    Duration.between(
+                            certificate.getNotBefore().toInstant(),
+                            CertificateExpiry.of(certificate))
+                        .dividedBy(4)))
             .filter(period -> period.compareTo(CertificateExpiry.WARNING_PERIOD) < 0)
             .orElse(CertificateExpiry.WARNING_PERIOD);
     Instant expiresAt = CertificateExpiry.of(certificate);

@@ -47,45 +47,41 @@ record AgentReportDecider(DecisionContext context) implements Decider {
   private static final int MAX_CORRUPT_ATTEMPTS = 3;
 
   void decide(ReportMessage message) {
-    if (message instanceof ReportMessage.TargetPrepared prepared) {
-      onTargetPrepared(prepared);
-    } else if (message instanceof ReportMessage.SegmentSealed sealed) {
-      onSegmentSealed(sealed);
-    } else if (message instanceof ReportMessage.TargetCommitted committed) {
-      onTargetCommitted(committed);
-    } else if (message instanceof ReportMessage.SnapshotsDeleted deleted) {
-      onSnapshotsDeleted(deleted);
-      task(deleted).ifPresent(task -> changes().remove(task.key()));
-    } else if (message instanceof ReportMessage.SnapshotsVerified verified) {
-      integrityChecks().applyVerification(verified, runningOperation(verified));
-    } else if (message instanceof ReportMessage.DamageSuspected suspected) {
-      integrityChecks()
-          .checkSuspect(suspected.region(), suspected.snapshotId(), suspected.segment());
-    } else if (message instanceof ReportMessage.KeyChanged changed) {
-      onKeyChanged(changed);
-
-    } else if (message instanceof ReportMessage.ManifestPage page) {
-      new RebuildReportDecider(context).onPage(page, runningOperation(page));
-    } else if (message instanceof ReportMessage.ManifestsRead read) {
-      new RebuildReportDecider(context).onManifestsRead(read, runningOperation(read));
-    } else if (message instanceof ReportMessage.NumberSeen seen) {
-      new JournalLossDetector(context).recordHighestNumber(seen);
-      // Sites before release 0.3.0 show no other entries of their views.
-      new LostReleaseRestorer(context, seen.region())
-          .restoreFrom(new SignedImage(seen.entry(), seen.signature()));
-    } else if (message instanceof ReportMessage.RevocationsSeen seen) {
-      new LostRevocationRestorer(context, seen.region())
-          .restoreFrom(seen.revocations(), seen.outdated().orElse(false));
-    } else if (message instanceof ReportMessage.ViewEntriesSeen seen) {
-      seen.entries()
-          .forEach(
-              entry ->
+    switch (message) {
+      case ReportMessage.TargetPrepared prepared -> onTargetPrepared(prepared);
+      case ReportMessage.SegmentSealed sealed -> onSegmentSealed(sealed);
+      case ReportMessage.TargetCommitted committed -> onTargetCommitted(committed);
+      case ReportMessage.SnapshotsDeleted deleted -> {
+        onSnapshotsDeleted(deleted);
+        task(deleted).ifPresent(task -> changes().remove(task.key()));
+      }
+      case ReportMessage.SnapshotsVerified verified ->
+          integrityChecks().applyVerification(verified, runningOperation(verified));
+      case ReportMessage.DamageSuspected suspected ->
+          integrityChecks()
+              .checkSuspect(suspected.region(), suspected.snapshotId(), suspected.segment());
+      case ReportMessage.KeyChanged changed -> onKeyChanged(changed);
+      case ReportMessage.ManifestPage page ->
+          new RebuildReportDecider(context).onPage(page, runningOperation(page));
+      case ReportMessage.ManifestsRead read ->
+          new RebuildReportDecider(context).onManifestsRead(read, runningOperation(read));
+      case ReportMessage.NumberSeen seen -> {
+        new JournalLossDetector(context).recordHighestNumber(seen);
+        // Sites before release 0.3.0 show no other entries of their views.
+        new LostReleaseRestorer(context, seen.region())
+            .restoreFrom(new SignedImage(seen.entry(), seen.signature()));
+      }
+      case ReportMessage.RevocationsSeen seen ->
+          new LostRevocationRestorer(context, seen.region())
+              .restoreFrom(seen.revocations(), seen.outdated().orElse(false));
+      case ReportMessage.ViewEntriesSeen seen ->
+          seen.entries()
+              .forEach(entry ->
                   new LostReleaseRestorer(context, seen.region())
                       .restoreFrom(new SignedImage(entry.text(), entry.signature())));
-    } else if (message instanceof ReportMessage.StoreInventory inventory) {
-      onStoreInventory(inventory);
-    } else if (message instanceof ReportMessage.AttemptFailed failed) {
-      onFailureReport(failed);
+      case ReportMessage.StoreInventory inventory -> onStoreInventory(inventory);
+      case ReportMessage.AttemptFailed failed -> onFailureReport(failed);
+      default -> {}
     }
   }
 
@@ -158,11 +154,10 @@ record AgentReportDecider(DecisionContext context) implements Decider {
         .openWork()
         .taskFor(segment)
         .flatMap(state()::task)
-        .ifPresent(
-            task -> {
-              changes().remove(task.key());
-              endOutage(task);
-            });
+        .ifPresent(task -> {
+          changes().remove(task.key());
+          endOutage(task);
+        });
     lifecycle().commitIfComplete(target.get());
   }
 

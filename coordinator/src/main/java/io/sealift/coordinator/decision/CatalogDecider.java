@@ -38,48 +38,36 @@ import java.util.Optional;
 /** Decides commands about images, snapshots, tags, aliases and accounts. */
 record CatalogDecider(DecisionContext context) implements Decider {
   String decide(AccountId account, CatalogCommand command) {
-    if (command instanceof CatalogCommand.CreateSnapshot create) {
-      return createSnapshot(account, create.request());
-    } else if (command instanceof CatalogCommand.CreateImage create) {
-      return createImage(account, create.request());
-    } else if (command instanceof CatalogCommand.CancelCopy cancel) {
-      Image image = DeletionValidator.requireCancellableCopy(state(), account, cancel);
-      lifecycle().cancel(state().target(new TargetId(image.jobId(), image.region())).orElseThrow());
-      return image.imageId().value();
-    } else if (command instanceof CatalogCommand.DeleteImage delete) {
-      return deleteImage(account, delete);
-    } else if (command instanceof CatalogCommand.AddHold add) {
-      return new HoldDecider(context).add(account, add);
-    } else if (command instanceof CatalogCommand.RemoveHold remove) {
-      return new HoldDecider(context).remove(account, remove);
-    } else if (command instanceof CatalogCommand.DeleteSnapshot delete) {
-      return deleteSnapshot(account, delete);
-    } else if (command instanceof CatalogCommand.ModifyImage modify) {
-      return modifyImage(account, modify.change());
-    } else if (command instanceof CatalogCommand.ShareImage share) {
-      return new ShareDecider(context).changeImage(account, share);
-    }
-    return apply(planChange(account, command));
-  }
-
-  private CatalogChange planChange(AccountId account, CatalogCommand command) {
-    if (command instanceof CatalogCommand.ModifySnapshot modify) {
-      return new SnapshotRequestValidator(state(), account).modify(modify);
-
-    } else if (command instanceof CatalogCommand.ChangeTags tags) {
-      return new TagChangeValidator(state(), account).change(tags);
-    } else if (command instanceof CatalogCommand.JoinGroup join) {
-      return new TagChangeValidator(state(), account).moveToGroup(join);
-    } else if (command instanceof CatalogCommand.PutAlias put) {
-      return new KeyChangeValidator(state(), account).putAlias(put);
-    } else if (command instanceof CatalogCommand.DeleteAlias delete) {
-      return new KeyChangeValidator(state(), account).deleteAlias(delete);
-    } else if (command instanceof CatalogCommand.ProtectKey protect) {
-      return new KeyChangeValidator(state(), account).protect(protect);
-    } else if (command instanceof CatalogCommand.KeepIntervalText keep) {
-      return new KeyChangeValidator(state(), account).keepIntervalText(keep);
-    }
-    throw new IllegalStateException("no such command: " + command.getClass().getSimpleName());
+    return switch (command) {
+      case CatalogCommand.CreateSnapshot create -> createSnapshot(account, create.request());
+      case CatalogCommand.CreateImage create -> createImage(account, create.request());
+      case CatalogCommand.CancelCopy cancel -> {
+        Image image = DeletionValidator.requireCancellableCopy(state(), account, cancel);
+        lifecycle()
+            .cancel(state().target(new TargetId(image.jobId(), image.region())).orElseThrow());
+        yield image.imageId().value();
+      }
+      case CatalogCommand.DeleteImage delete -> deleteImage(account, delete);
+      case CatalogCommand.AddHold add -> new HoldDecider(context).add(account, add);
+      case CatalogCommand.RemoveHold remove -> new HoldDecider(context).remove(account, remove);
+      case CatalogCommand.DeleteSnapshot delete -> deleteSnapshot(account, delete);
+      case CatalogCommand.ModifyImage modify -> modifyImage(account, modify.change());
+      case CatalogCommand.ShareImage share -> new ShareDecider(context).changeImage(account, share);
+      case CatalogCommand.ModifySnapshot modify ->
+          apply(new SnapshotRequestValidator(state(), account).modify(modify));
+      case CatalogCommand.ChangeTags tags ->
+          apply(new TagChangeValidator(state(), account).change(tags));
+      case CatalogCommand.JoinGroup join ->
+          apply(new TagChangeValidator(state(), account).moveToGroup(join));
+      case CatalogCommand.PutAlias put ->
+          apply(new KeyChangeValidator(state(), account).putAlias(put));
+      case CatalogCommand.DeleteAlias delete ->
+          apply(new KeyChangeValidator(state(), account).deleteAlias(delete));
+      case CatalogCommand.ProtectKey protect ->
+          apply(new KeyChangeValidator(state(), account).protect(protect));
+      case CatalogCommand.KeepIntervalText keep ->
+          apply(new KeyChangeValidator(state(), account).keepIntervalText(keep));
+    };
   }
 
   String decide(AccountId caller, AccountCommand command) {
@@ -92,29 +80,32 @@ record CatalogDecider(DecisionContext context) implements Decider {
   }
 
   private CatalogChange planChange(AccountId caller, AccountCommand command) {
-    if (command instanceof AccountCommand.CreateAccount create) {
-      return new AccountCommandValidator(state(), caller).create(create, now());
-    } else if (command instanceof AccountCommand.AddAccessKey add) {
-      return new AccountCommandValidator(state(), caller).addKey(add);
-    } else if (command instanceof AccountCommand.RecordKeyUses uses) {
-      return AccountCommandValidator.recordUses(state(), uses);
-    } else if (command instanceof AccountCommand.ChangeAccessKey change) {
-      return new AccountCommandValidator(state(), caller).changeKey(change);
-    } else if (command instanceof AccountCommand.AddWebhook add) {
-      new AccountScopedLookup(state(), caller).requireAdministrator();
-      return new CatalogChange(add.webhook().webhookId(), List.of(add.webhook()), List.of());
-    } else if (command instanceof AccountCommand.RemoveWebhook remove) {
-      new AccountScopedLookup(state(), caller).requireAdministrator();
-      String key = Webhook.require(state(), remove.webhookId()).key();
-      return new CatalogChange(remove.webhookId(), List.of(), List.of(key));
-    } else if (command instanceof AccountCommand.SaveWebhook save) {
-      Webhook saved = save.appliedTo(Webhook.require(state(), save.webhook().webhookId()));
-      return new CatalogChange(saved.webhookId(), List.of(saved), List.of());
-    } else if (command instanceof AccountCommand.CreateGroup create) {
-      return new AccountCommandValidator(state(), caller).createGroup(create, now());
-    }
-    return new AccountCommandValidator(state(), caller)
-        .deleteGroup((AccountCommand.DeleteGroup) command);
+    return switch (command) {
+      case AccountCommand.CreateAccount create ->
+          new AccountCommandValidator(state(), caller).create(create, now());
+      case AccountCommand.AddAccessKey add ->
+          new AccountCommandValidator(state(), caller).addKey(add);
+      case AccountCommand.RecordKeyUses uses -> AccountCommandValidator.recordUses(state(), uses);
+      case AccountCommand.ChangeAccessKey change ->
+          new AccountCommandValidator(state(), caller).changeKey(change);
+      case AccountCommand.AddWebhook add -> {
+        new AccountScopedLookup(state(), caller).requireAdministrator();
+        yield new CatalogChange(add.webhook().webhookId(), List.of(add.webhook()), List.of());
+      }
+      case AccountCommand.RemoveWebhook remove -> {
+        new AccountScopedLookup(state(), caller).requireAdministrator();
+        String key = Webhook.require(state(), remove.webhookId()).key();
+        yield new CatalogChange(remove.webhookId(), List.of(), List.of(key));
+      }
+      case AccountCommand.SaveWebhook save -> {
+        Webhook saved = save.appliedTo(Webhook.require(state(), save.webhook().webhookId()));
+        yield new CatalogChange(saved.webhookId(), List.of(saved), List.of());
+      }
+      case AccountCommand.CreateGroup create ->
+          new AccountCommandValidator(state(), caller).createGroup(create, now());
+      case AccountCommand.DeleteGroup delete ->
+          new AccountCommandValidator(state(), caller).deleteGroup(delete);
+    };
   }
 
   private String createImage(AccountId account, CreateImageRequest request) {
@@ -167,14 +158,13 @@ record CatalogDecider(DecisionContext context) implements Decider {
     CopyJobId jobId =
         jobs()
             .findByToken(account, request.token(), request)
-            .orElseGet(
-                () ->
-                    jobs()
-                        .copy(
-                            account,
-                            new SnapshotRequestValidator(state(), account).create(request),
-                            request)
-                        .jobId());
+            .orElseGet(() ->
+                jobs()
+                    .copy(
+                        account,
+                        new SnapshotRequestValidator(state(), account).create(request),
+                        request)
+                    .jobId());
     TargetCopy target = state().targets(state().job(jobId).orElseThrow()).get(0);
     return target.snapshots().get(0).value();
   }

@@ -84,17 +84,21 @@ record CommandDecider(DecisionContext context) implements Decider {
         throw new RefusedException(RefusalReason.SUSPENDED_ACCESS_KEY, "");
       }
       message.accessKeyId().ifPresent(key -> requireAllowed(key, message.command()));
-      if (message.command() instanceof Command.SubmitImport submit) {
-        importAnswer = Optional.of(new ImportDecider(context, message.account(), submit).decide());
-        subject = importAnswer.flatMap(ImportAnswer::jobId).map(CopyJobId::value);
-      } else if (message.command() instanceof Command.SubmitCopy submit) {
-        subject = Optional.of(copy(message.account(), submit, message.accessKeyId()).value());
-      } else if (message.command() instanceof ImageVersionCommand.ReportHost report) {
-        subject = Optional.of(hostReports(message).record(report.report()));
-      } else if (message.command() instanceof ImageVersionCommand.RemoveHost remove) {
-        subject = Optional.of(hostReports(message).remove(remove.host()));
-      } else {
-        subject = Optional.of(execute(message.account(), message.command(), message.accessKeyId()));
+      switch (message.command()) {
+        case Command.SubmitImport submit -> {
+          importAnswer =
+              Optional.of(new ImportDecider(context, message.account(), submit).decide());
+          subject = importAnswer.flatMap(ImportAnswer::jobId).map(CopyJobId::value);
+        }
+        case Command.SubmitCopy submit ->
+            subject = Optional.of(copy(message.account(), submit, message.accessKeyId()).value());
+        case ImageVersionCommand.ReportHost report ->
+            subject = Optional.of(hostReports(message).record(report.report()));
+        case ImageVersionCommand.RemoveHost remove ->
+            subject = Optional.of(hostReports(message).remove(remove.host()));
+        default ->
+            subject =
+                Optional.of(execute(message.account(), message.command(), message.accessKeyId()));
       }
       List<Entity> entitiesWithLostRights = changes().withLostRights(savepoint);
       if (!entitiesWithLostRights.isEmpty()) {
@@ -121,78 +125,77 @@ record CommandDecider(DecisionContext context) implements Decider {
   }
 
   private String execute(AccountId account, Command command, Optional<String> accessKeyId) {
-    if (command instanceof Command.CompleteImport complete) {
-      return completeImport(account, complete);
-    } else if (command instanceof Command.ControlJob control) {
-      return controlJob(lookup(account).requireJob(control.jobId().value()), control);
-
-    } else if (command instanceof Command.CancelOperation cancel) {
-      OperationValidator.requireCancellable(state(), account, cancel.operationId())
-          .ifPresent(lifecycle()::cancel);
-      return cancel.operationId().value();
-    } else if (command instanceof Command.SetQuota quota) {
-      return setQuota(account, quota);
-    } else if (command instanceof Command.LimitJob limit) {
-      return limitJob(lookup(account).requireJob(limit.jobId().value()), limit);
-    } else if (command instanceof Command.CreateKey create) {
-      return createKey(account, create);
-    } else if (command instanceof Command.ChangeKey change) {
-      return startOperation(account, keyPlanner().change(account, change));
-    } else if (command instanceof Command.DescribeKey describe) {
-      return startOperation(account, keyPlanner().describe(account, describe));
-    } else if (command instanceof Command.SetKeyRotation rotation) {
-      return startOperation(account, keyPlanner().setRotation(account, rotation));
-    } else if (command instanceof Command.VerifyImage verify) {
-      return verifyImage(account, verify);
-    } else if (command instanceof Command.RebuildRegion rebuild) {
-      RegionId region = RebuildScheduler.requireAllowed(state(), account, rebuild);
-      return startOperation(
-          account,
-          region,
-          RebuildScheduler.newRebuild(rebuild.effect()).withAdopt(rebuild.adopt()));
-    } else if (command instanceof Command.ConfirmRestore confirm) {
-      String restoredAt = new RestoreDecider(context).confirm(account, confirm);
-      // Rules release nothing until the confirmation, so apply them in its transaction. Otherwise
-      // sites would briefly go back to the version that was the latest in the backup.
-      for (ImageNameId nameId : List.copyOf(state().names().withRules())) {
-        var unused = new ReplicationReconciler(context).reconcile(nameId);
+    return switch (command) {
+      case Command.CompleteImport complete -> completeImport(account, complete);
+      case Command.ControlJob control ->
+          controlJob(lookup(account).requireJob(control.jobId().value()), control);
+      case Command.CancelOperation cancel -> {
+        OperationValidator.requireCancellable(state(), account, cancel.operationId())
+            .ifPresent(lifecycle()::cancel);
+        yield cancel.operationId().value();
       }
-      return restoredAt;
-    } else if (command instanceof Command.AcceptStore accept) {
-      return new StoreAssignmentDecider(context)
-          .replace(
-              account, RequestFieldValidator.region("region", accept.region(), state().regions()));
-    } else if (command instanceof Command.AcceptKeyRing accept) {
-      return new KeyRingLossDecider(context)
-          .accept(
-              account,
-              RequestFieldValidator.region("region", accept.region(), state().regions()),
-              accept.effect());
-    }
-    return delegate(account, command, accessKeyId);
+      case Command.SetQuota quota -> setQuota(account, quota);
+      case Command.LimitJob limit ->
+          limitJob(lookup(account).requireJob(limit.jobId().value()), limit);
+      case Command.CreateKey create -> createKey(account, create);
+      case Command.ChangeKey change ->
+          startOperation(account, keyPlanner().change(account, change));
+      case Command.DescribeKey describe ->
+          startOperation(account, keyPlanner().describe(account, describe));
+      case Command.SetKeyRotation rotation ->
+          startOperation(account, keyPlanner().setRotation(account, rotation));
+      case Command.VerifyImage verify -> verifyImage(account, verify);
+      case Command.RebuildRegion rebuild -> {
+        RegionId region = RebuildScheduler.requireAllowed(state(), account, rebuild);
+        yield startOperation(
+            account,
+            region,
+            RebuildScheduler.newRebuild(rebuild.effect()).withAdopt(rebuild.adopt()));
+      }
+      case Command.ConfirmRestore confirm -> {
+        String restoredAt = new RestoreDecider(context).confirm(account, confirm);
+        // Rules release nothing until the confirmation, so apply them in its transaction. Otherwise
+        // sites would briefly go back to the version that was the latest in the backup.
+        for (ImageNameId nameId : List.copyOf(state().names().withRules())) {
+          var _ = new ReplicationReconciler(context).reconcile(nameId);
+        }
+        yield restoredAt;
+      }
+      case Command.AcceptStore accept ->
+          new StoreAssignmentDecider(context)
+              .replace(
+                  account,
+                  RequestFieldValidator.region("region", accept.region(), state().regions()));
+      case Command.AcceptKeyRing accept ->
+          new KeyRingLossDecider(context)
+              .accept(
+                  account,
+                  RequestFieldValidator.region("region", accept.region(), state().regions()),
+                  accept.effect());
+      default -> delegate(account, command, accessKeyId);
+    };
   }
 
   /** Passes a command to the decider of its family. */
   private String delegate(AccountId account, Command command, Optional<String> accessKeyId) {
-    if (command instanceof CatalogCommand catalogCommand) {
-      return new CatalogDecider(context).decide(account, catalogCommand);
-    } else if (command instanceof AccountCommand accountCommand) {
-      return new CatalogDecider(context).decide(account, accountCommand);
-
-    } else if (command instanceof RegionCommand regionCommand) {
-      return new RegionDecider(context).decide(account, regionCommand);
-    } else if (command instanceof JoinTokenCommand tokenCommand) {
-      return new RegionDecider(context).decide(account, tokenCommand);
-    } else if (command instanceof SnapshotRepairCommand.RepairImage repair) {
-      return new RepairDecider(context).startRequested(account, repair);
-    } else if (command instanceof SnapshotRepairCommand.ReportMismatch report) {
-      return new FaultySourceDecider(context).onMismatchReported(account, report);
-    } else if (command instanceof ImageVersionCommand versionCommand) {
-      return new VersionDecider(context, account, accessKeyId).decide(versionCommand);
-    } else if (command instanceof RosStackCommand stack) {
-      return new RosStackDecider(context).decide(account, stack);
-    }
-    throw new IllegalStateException("no such command: " + command.getClass().getSimpleName());
+    return switch (command) {
+      case CatalogCommand catalogCommand ->
+          new CatalogDecider(context).decide(account, catalogCommand);
+      case AccountCommand accountCommand ->
+          new CatalogDecider(context).decide(account, accountCommand);
+      case RegionCommand regionCommand -> new RegionDecider(context).decide(account, regionCommand);
+      case JoinTokenCommand tokenCommand ->
+          new RegionDecider(context).decide(account, tokenCommand);
+      case SnapshotRepairCommand.RepairImage repair ->
+          new RepairDecider(context).startRequested(account, repair);
+      case SnapshotRepairCommand.ReportMismatch report ->
+          new FaultySourceDecider(context).onMismatchReported(account, report);
+      case ImageVersionCommand versionCommand ->
+          new VersionDecider(context, account, accessKeyId).decide(versionCommand);
+      case RosStackCommand stack -> new RosStackDecider(context).decide(account, stack);
+      default ->
+          throw new IllegalStateException("no such command: " + command.getClass().getSimpleName());
+    };
   }
 
   private String controlJob(CopyJob job, Command.ControlJob control) {
@@ -225,12 +228,11 @@ record CommandDecider(DecisionContext context) implements Decider {
     KeyChangePlanner.PlannedChange planned = keyPlanner().create(account, create);
     create
         .name()
-        .ifPresent(
-            name ->
-                changes()
-                    .put(
-                        new KeyChangeValidator(state(), account)
-                            .newAlias(planned.region(), name, planned.change().keyId())));
+        .ifPresent(name ->
+            changes()
+                .put(
+                    new KeyChangeValidator(state(), account)
+                        .newAlias(planned.region(), name, planned.change().keyId())));
     return startOperation(account, planned);
   }
 

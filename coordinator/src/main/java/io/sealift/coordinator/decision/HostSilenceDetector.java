@@ -26,17 +26,16 @@ final class HostSilenceDetector {
   void recordReports(BatchChanges changes, ImageVersionCommand.HostsHeard command) {
     command
         .secondsAgo()
-        .forEach(
-            (key, ageSeconds) -> {
-              Instant reportedAt = changes.time().minusSeconds(ageSeconds);
-              lastReportAt.merge(
-                  key, reportedAt, (first, second) -> first.isAfter(second) ? first : second);
-              changes
-                  .state()
-                  .find(FollowingHost.class, key)
-                  .filter(host -> host.report().hasTimer() && !host.keepsReporting())
-                  .ifPresent(host -> changes.put(host.reportedAt(reportedAt, true)));
-            });
+        .forEach((key, ageSeconds) -> {
+          Instant reportedAt = changes.time().minusSeconds(ageSeconds);
+          lastReportAt.merge(
+              key, reportedAt, (first, second) -> first.isAfter(second) ? first : second);
+          changes
+              .state()
+              .find(FollowingHost.class, key)
+              .filter(host -> host.report().hasTimer() && !host.keepsReporting())
+              .ifPresent(host -> changes.put(host.reportedAt(reportedAt, true)));
+        });
   }
 
   void check(BatchChanges changes) {
@@ -51,12 +50,11 @@ final class HostSilenceDetector {
     lastReportAt.keySet().removeIf(key -> changes.state().find(key).isEmpty());
     changes.state().all(FollowingHost.class, FollowingHost.KIND).stream()
         .filter(FollowingHost::keepsReporting)
-        .map(
-            host ->
-                host.reportedAt(
-                    Collections.max(
-                        List.of(host.heardAt(), lastReportAt.getOrDefault(host.key(), start))),
-                    false))
+        .map(host ->
+            host.reportedAt(
+                Collections.max(
+                    List.of(host.heardAt(), lastReportAt.getOrDefault(host.key(), start))),
+                false))
         .filter(host -> host.heardAt().plus(FollowingHost.SILENCE_TIMEOUT).isBefore(time))
         .limit(BATCH_SIZE)
         .toList()

@@ -49,10 +49,8 @@ final class RateLimitRebalancer {
   List<Decision> decisions(BatchChanges changes, List<RegionId> regions) {
     remainingJobs = BATCH_SIZE;
     return regions.stream()
-        .map(
-            region ->
-                Decision.repeated(
-                    "rate shares of region " + region, () -> rebalance(changes, region)))
+        .map(region ->
+            Decision.repeated("rate shares of region " + region, () -> rebalance(changes, region)))
         .toList();
   }
 

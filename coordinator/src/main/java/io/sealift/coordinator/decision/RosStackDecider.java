@@ -88,11 +88,10 @@ record RosStackDecider(DecisionContext context) implements Decider {
     Optional<Rollback> rollback =
         update
             .onFailure()
-            .map(
-                onFailure ->
-                    onFailure == OnFailure.ROLL_BACK
-                        ? Optional.of(Rollback.ON_FAILURE)
-                        : Optional.<Rollback>empty())
+            .map(onFailure ->
+                onFailure == OnFailure.ROLL_BACK
+                    ? Optional.of(Rollback.ON_FAILURE)
+                    : Optional.<Rollback>empty())
             .orElse(stack.rollback());
     changes()
         .put(

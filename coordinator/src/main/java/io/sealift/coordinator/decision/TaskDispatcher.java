@@ -130,11 +130,10 @@ final class TaskDispatcher implements Decider {
     return roster().isHeadOffice(region)
         && RegionSettings.of(state(), region).sendCalendar().isPresent()
         && state().openWork().openTargets().stream()
-            .anyMatch(
-                copy ->
-                    copy.fetchesFrom(state())
-                        .filter(source -> roster().crossesHeadOffice(source, copy.region()))
-                        .isPresent());
+            .anyMatch(copy ->
+                copy.fetchesFrom(state())
+                    .filter(source -> roster().crossesHeadOffice(source, copy.region()))
+                    .isPresent());
   }
 
   private void reconcileStore(RegionId region) {

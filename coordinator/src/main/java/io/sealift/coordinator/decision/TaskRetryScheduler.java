@@ -58,10 +58,9 @@ record TaskRetryScheduler(DecisionContext context) implements Decider {
     boolean cannotWait =
         state()
             .operation(task.jobId())
-            .filter(
-                operation ->
-                    operation.kind() instanceof Operation.KeyChange change
-                        && !change.action().withdraws())
+            .filter(operation ->
+                operation.kind() instanceof Operation.KeyChange change
+                    && !change.action().withdraws())
             .isPresent();
     if (isCopy || cannotWait) {
       return false;

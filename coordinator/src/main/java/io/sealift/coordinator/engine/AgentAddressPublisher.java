@@ -148,25 +148,24 @@ final class AgentAddressPublisher implements RecordHandler {
     PeerPlan plan = planner.get();
     Map<RegionId, Set<RegionId>> peers = plan.peers();
     Set<RegionId> readers = new HashSet<>();
-    peers.forEach(
-        (region, regionPeers) -> {
-          List<AgentRegistered> running =
-              agents.of(region).stream()
-                  .filter(registration -> !isSilent(registration, now))
-                  .map(AgentRegistry.LastRegistration::agent)
-                  .toList();
-          for (AgentRegistered agent : running) {
-            seen.add(agent.qualifiedId());
-            if (agent.readsPeers().orElse(false)) {
-              readers.add(region);
-            } else {
-              regionPeers.forEach(peer -> broadcastNeededAt.put(peer, now));
-            }
-          }
-          if (!updateForPeers(agents, region, hasSeenAllAgents || !running.isEmpty(), now)) {
-            broadcastNeededAt.put(region, now);
-          }
-        });
+    peers.forEach((region, regionPeers) -> {
+      List<AgentRegistered> running =
+          agents.of(region).stream()
+              .filter(registration -> !isSilent(registration, now))
+              .map(AgentRegistry.LastRegistration::agent)
+              .toList();
+      for (AgentRegistered agent : running) {
+        seen.add(agent.qualifiedId());
+        if (agent.readsPeers().orElse(false)) {
+          readers.add(region);
+        } else {
+          regionPeers.forEach(peer -> broadcastNeededAt.put(peer, now));
+        }
+      }
+      if (!updateForPeers(agents, region, hasSeenAllAgents || !running.isEmpty(), now)) {
+        broadcastNeededAt.put(region, now);
+      }
+    });
     Set<RegionId> broadcast = broadcastRegions(plan, now);
     peerAddresses.keySet().retainAll(peers.keySet());
     publisher.retain(readers, now);
@@ -226,9 +225,8 @@ final class AgentAddressPublisher implements RecordHandler {
     // view.
     if (addresses.size() > MAX_AGENTS_FOR_PEERS
         || registrations.stream()
-            .anyMatch(
-                registration ->
-                    registration.agent().storeStatus().singleAgentReason().isPresent())) {
+            .anyMatch(registration ->
+                registration.agent().storeStatus().singleAgentReason().isPresent())) {
       return false;
     }
     if ((isKnown || peerAddresses.containsKey(region))

@@ -240,7 +240,7 @@ public final class DecisionEngine implements AutoCloseable {
     }
     try {
       // Kafka's own timeouts end the engine's last step long before this limit.
-      boolean unused = runtime.await(stopped::await, Duration.ofHours(1));
+      boolean _ = runtime.await(stopped::await, Duration.ofHours(1));
       thread.close();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

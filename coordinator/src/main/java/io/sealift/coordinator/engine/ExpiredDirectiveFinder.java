@@ -64,18 +64,16 @@ final class ExpiredDirectiveFinder extends AgeAwareRecordHandler {
   synchronized List<String> find() {
     long cutoffNanos = clock.nanoTime() - TICKETS_EXPIRED_AFTER.toNanos();
     List<String> expiredKeys = new ArrayList<>();
-    keyLastSeenAt.forEach(
-        (key, lastSeenAt) -> {
-          if (ownAnnouncements - lastSeenAt >= TicketKey.MISSED_ANNOUNCEMENTS) {
-            expiredKeys.add(key);
-          }
-        });
-    withdrawnAtNanos.forEach(
-        (key, at) -> {
-          if (at - cutoffNanos < 0) {
-            expiredKeys.add(key);
-          }
-        });
+    keyLastSeenAt.forEach((key, lastSeenAt) -> {
+      if (ownAnnouncements - lastSeenAt >= TicketKey.MISSED_ANNOUNCEMENTS) {
+        expiredKeys.add(key);
+      }
+    });
+    withdrawnAtNanos.forEach((key, at) -> {
+      if (at - cutoffNanos < 0) {
+        expiredKeys.add(key);
+      }
+    });
     return expiredKeys;
   }
 }

@@ -55,7 +55,7 @@ record InputOffsets(KafkaSettings settings) {
     for (TopicPartition input : consumer.assignment()) {
       positions.put(input, new OffsetAndMetadata(consumer.position(input, TIMEOUT)));
     }
-    return positions;
+    return Map.copyOf(positions);
   }
 
   private static void seek(

@@ -351,7 +351,7 @@ final class InputRecordProcessor {
       decision.run();
       long bytes =
           changes.written(savepoint).mapToLong(entity -> JournalCodec.encode(entity).length).sum();
-      boolean unused = tryCharge(message, bytes, changes);
+      var _ = tryCharge(message, bytes, changes);
     }
   }
 

@@ -139,15 +139,13 @@ public final class JournalFollower implements RecordHandler {
    */
   public Set<RegionId> regionsWith(List<Region> knownRegions) {
     Set<RegionId> regions = new TreeSet<>();
-    replica.visit(
-        replicaState -> {
-          regions.addAll(replicaState.regions());
-          knownRegions.stream()
-              .filter(
-                  region ->
-                      !region.isRemoved() && Region.of(replicaState, region.region()).isEmpty())
-              .forEach(region -> regions.add(region.region()));
-        });
+    replica.visit(replicaState -> {
+      regions.addAll(replicaState.regions());
+      knownRegions.stream()
+          .filter(
+              region -> !region.isRemoved() && Region.of(replicaState, region.region()).isEmpty())
+          .forEach(region -> regions.add(region.region()));
+    });
     return regions;
   }
 
@@ -241,11 +239,10 @@ public final class JournalFollower implements RecordHandler {
    * marker.
    */
   private void flushToReplica() {
-    replica.visit(
-        replicaState -> {
-          pendingTransaction.forEach(change -> replicaState.apply(change.key(), change.value()));
-          replica.incomplete(undecodableRecords.values().stream().findAny());
-        });
+    replica.visit(replicaState -> {
+      pendingTransaction.forEach(change -> replicaState.apply(change.key(), change.value()));
+      replica.incomplete(undecodableRecords.values().stream().findAny());
+    });
     for (Change change : pendingTransaction) {
       if (JournalRevision.affectsViews(change.key())) {
         catalogChanges.incrementAndGet();

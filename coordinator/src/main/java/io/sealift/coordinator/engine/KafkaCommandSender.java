@@ -79,15 +79,14 @@ public final class KafkaCommandSender implements CommandSender, AutoCloseable {
     sendWorker.execute(() -> publish(message, trace, outcome, startNanos));
     return runtime
         .orTimeout(outcome, TIMEOUT)
-        .exceptionallyCompose(
-            problem ->
-                CompletableFuture.failedFuture(
-                    new EngineUnavailableException(
-                        problem instanceof TimeoutException
-                            ? "no decision arrived within 10 s, so the request may or may not have"
-                                + " been carried out; check it when 'sealift status' shows that"
-                                + " Kafka answers"
-                            : "Kafka did not accept the command; see 'sealift status'")))
+        .exceptionallyCompose(problem ->
+            CompletableFuture.failedFuture(
+                new EngineUnavailableException(
+                    problem instanceof TimeoutException
+                        ? "no decision arrived within 10 s, so the request may or may not have"
+                            + " been carried out; check it when 'sealift status' shows that"
+                            + " Kafka answers"
+                        : "Kafka did not accept the command; see 'sealift status'")))
         .whenComplete((done, problem) -> pendingOutcomes.remove(message.commandId()));
   }
 
@@ -102,19 +101,18 @@ public final class KafkaCommandSender implements CommandSender, AutoCloseable {
     try {
       ensureBrokerTime(startNanos);
       deadline.put(record.headers(), DECISION_TIMEOUT.minus(elapsedSince(startNanos)));
-      var unused =
+      var _ =
           producer
               .send(record)
-              .whenComplete(
-                  (metadata, problem) -> {
-                    if (problem == null) {
-                      deadline.updateBrokerTime(metadata);
-                    } else if (!(problem instanceof RetriableException)) {
-                      // Fail at once only for a permanent error. After a retriable error, Kafka may
-                      // have stored the command, so wait for the result or the timeout.
-                      outcome.completeExceptionally(problem);
-                    }
-                  });
+              .whenComplete((metadata, problem) -> {
+                if (problem == null) {
+                  deadline.updateBrokerTime(metadata);
+                } else if (!(problem instanceof RetriableException)) {
+                  // Fail at once only for a permanent error. After a retriable error, Kafka may
+                  // have stored the command, so wait for the result or the timeout.
+                  outcome.completeExceptionally(problem);
+                }
+              });
     } catch (KafkaException e) {
       outcome.completeExceptionally(e);
     } catch (InterruptedException e) {

@@ -97,9 +97,8 @@ public final class KafkaGroupMonitor implements AutoCloseable {
     Set<RegionId> regionIds = regions.get();
     gauges.register(
         regionIds.stream()
-            .<MultiGauge.Row<?>>map(
-                region ->
-                    MultiGauge.Row.of(Tags.of("region", region.value()), () -> valueOf(region)))
+            .<MultiGauge.Row<?>>map(region ->
+                MultiGauge.Row.of(Tags.of("region", region.value()), () -> valueOf(region)))
             .toList());
     for (RegionId region : regionIds) {
       String group = topics.agentGroup(region);

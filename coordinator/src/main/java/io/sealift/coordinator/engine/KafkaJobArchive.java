@@ -194,7 +194,7 @@ public final class KafkaJobArchive implements JobArchive, AutoCloseable {
           decode(record).ifPresent(archived -> byOffset.put(record.offset(), archived));
         }
       }
-      remainingOffsets.headSet(records.get(records.size() - 1).offset(), true).clear();
+      remainingOffsets.headSet(records.getLast().offset(), true).clear();
     }
     return byOffset;
   }

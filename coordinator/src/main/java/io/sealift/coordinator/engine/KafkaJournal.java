@@ -251,7 +251,7 @@ public final class KafkaJournal implements Journal {
     producer.beginTransaction();
     for (ProducerRecord<String, byte[]> message : messages) {
       // The future can be ignored, because a failed send also fails the commit.
-      Future<RecordMetadata> unused =
+      Future<RecordMetadata> _ =
           producer.send(message, (metadata, problem) -> onAppended(metadata, problem, startNanos));
     }
     if (!outbox.offsets().isEmpty()) {
@@ -267,11 +267,10 @@ public final class KafkaJournal implements Journal {
    */
   private static Optional<Throwable> recordRelatedCause(Throwable problem) {
     return Stream.iterate(problem, Objects::nonNull, Throwable::getCause)
-        .filter(
-            cause ->
-                cause instanceof RecordTooLargeException
-                    || cause instanceof RecordBatchTooLargeException
-                    || cause instanceof InvalidRecordException)
+        .filter(cause ->
+            cause instanceof RecordTooLargeException
+                || cause instanceof RecordBatchTooLargeException
+                || cause instanceof InvalidRecordException)
         .findFirst();
   }
 
@@ -297,7 +296,7 @@ public final class KafkaJournal implements Journal {
 
   private void publish(ProducerRecord<String, byte[]> task) {
     try {
-      Future<RecordMetadata> unused =
+      Future<RecordMetadata> _ =
           taskProducer.send(task, (metadata, problem) -> logIfUnsent(task, problem));
     } catch (KafkaException e) {
       logIfUnsent(task, e);

@@ -71,9 +71,8 @@ public final class OneOwnerAssignor implements ConsumerPartitionAssignor, Config
             .filter(partition -> !ownedByOthers.contains(partition))
             .toList();
     Map<String, Assignment> assignments = new HashMap<>();
-    members.forEach(
-        (id, member) ->
-            assignments.put(id, new Assignment(member.equals(owner) ? inputs : List.of())));
+    members.forEach((id, member) ->
+        assignments.put(id, new Assignment(member.equals(owner) ? inputs : List.of())));
     return new GroupAssignment(assignments);
   }
 }

@@ -95,10 +95,9 @@ public final class OutboxMessageFactory {
   static Optional<String> newLoss(BatchChanges changes) {
     Optional<Instant> restoredAt = Restore.of(changes.state()).map(Restore::at);
     return Restore.unconfirmedLoss(changes.state())
-        .filter(
-            loss ->
-                changes.before(BatchChanges.Savepoint.START, Restore.class).values().stream()
-                    .anyMatch(before -> !before.map(Restore::at).equals(restoredAt)));
+        .filter(loss ->
+            changes.before(BatchChanges.Savepoint.START, Restore.class).values().stream()
+                .anyMatch(before -> !before.map(Restore::at).equals(restoredAt)));
   }
 
   /**
@@ -188,10 +187,8 @@ public final class OutboxMessageFactory {
   private Stream<ProducerRecord<String, byte[]>> suspendedKeyDirectives(ClusterState state) {
     return SuspendedRight.all(state).stream()
         .filter(SuspendedRight.AccessKey.class::isInstance)
-        .map(
-            key ->
-                rightDirective(
-                    AccessRight.accessKey(key.name()), BatchChanges.RightStatus.WITHDRAWN));
+        .map(key ->
+            rightDirective(AccessRight.accessKey(key.name()), BatchChanges.RightStatus.WITHDRAWN));
   }
 
   /**
@@ -252,12 +249,8 @@ public final class OutboxMessageFactory {
         new TaskTicketIssuer(tickets::sign, tickets.now(), EnginePolicy.TICKET_VALIDITY);
     TaskMessageFactory factory = new TaskMessageFactory(changes.state(), issuer, signer);
     return changes.tasks().stream()
-        .flatMap(
-            task ->
-                factory
-                    .of(task)
-                    .map(message -> taskRecord(changes.state(), task, message))
-                    .stream())
+        .flatMap(task ->
+            factory.of(task).map(message -> taskRecord(changes.state(), task, message)).stream())
         .toList();
   }
 

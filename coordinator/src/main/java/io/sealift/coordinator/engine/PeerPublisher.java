@@ -53,10 +53,9 @@ final class PeerPublisher {
   /** Makes the next calls repeat the records of these regions, unless they were sent recently. */
   void resendSoon(Set<RegionId> regions, Instant now) {
     sent.entrySet()
-        .removeIf(
-            entry ->
-                regions.contains(entry.getKey())
-                    && entry.getValue().isOlderThan(RESEND_INTERVAL_AFTER_FAILURE, now));
+        .removeIf(entry ->
+            regions.contains(entry.getKey())
+                && entry.getValue().isOlderThan(RESEND_INTERVAL_AFTER_FAILURE, now));
   }
 
   void onTopicRecreated(Topics topics, String topic) {

@@ -67,11 +67,10 @@ public final class ClusterGauges {
 
   public synchronized void refresh(
       Instant now, List<Problem> problems, List<BackupApi.MachineBackupJson> backups) {
-    gauges.replace(
-        () -> {
-          add(now, problems);
-          backups.forEach(backup -> addBackup(backup, now));
-        });
+    gauges.replace(() -> {
+      add(now, problems);
+      backups.forEach(backup -> addBackup(backup, now));
+    });
   }
 
   private void add(Instant now, List<Problem> problems) {
@@ -142,10 +141,9 @@ public final class ClusterGauges {
     for (TargetCopy target : state.openWork().openTargets()) {
       target
           .snapshots()
-          .forEach(
-              disk ->
-                  uncountedBytes.merge(
-                      target.region(), state.segments().uncountedTraffic(disk), Long::sum));
+          .forEach(disk ->
+              uncountedBytes.merge(
+                  target.region(), state.segments().uncountedTraffic(disk), Long::sum));
     }
     for (RegionId region : state.regions()) {
       RegionTraffic recorded = RegionTraffic.of(state, region);
@@ -191,14 +189,11 @@ public final class ClusterGauges {
   private static String advice(Problem problem) {
     Stream<String> command =
         problem.remedy().stream()
-            .map(
-                remedy ->
-                    "Remedy (%s): sealift %s %s"
-                        .formatted(
-                            remedy.purpose(),
-                            remedy.command(),
-                            String.join(" ", remedy.arguments()))
-                        .strip());
+            .map(remedy ->
+                "Remedy (%s): sealift %s %s"
+                    .formatted(
+                        remedy.purpose(), remedy.command(), String.join(" ", remedy.arguments()))
+                    .strip());
     return Stream.concat(problem.detail().stream().map(UntrustedText::withoutQuotedText), command)
         .collect(Collectors.joining(" "));
   }
@@ -211,9 +206,8 @@ public final class ClusterGauges {
       for (Problem.Severity severity : Problem.Severity.values()) {
         long count =
             problems.stream()
-                .filter(
-                    problem ->
-                        problem.code().equals(code.name()) && problem.severity().is(severity))
+                .filter(problem ->
+                    problem.code().equals(code.name()) && problem.severity().is(severity))
                 .count();
         Tags tags = Tags.of("code", code.name(), "severity", severity.name());
         gauges.count(MetricNames.PROBLEMS, tags, count);

@@ -47,18 +47,15 @@ record RegionGauges(ClusterStateReplica replica, LiveAgents agents, MultiGaugeUp
           tags.and("reason", kebabCase(cause.name())),
           writeFailure.equals(Optional.of(cause)));
     }
-    replica.visit(
-        state -> {
-          RegionJsonMapper.program(state, agents, region, now)
-              .map(
-                  program ->
-                      tags.and(
-                          "version", program.version(), "age", kebabCase(program.age().text())))
-              .ifPresent(programTags -> gauges.count(MetricNames.REGION_PROGRAM, programTags, 1));
-          addKeys(state, region, tags, now);
-          addKeyRing(state, region, tags, alive);
-          addSnapshots(state, region, tags, now);
-        });
+    replica.visit(state -> {
+      RegionJsonMapper.program(state, agents, region, now)
+          .map(program ->
+              tags.and("version", program.version(), "age", kebabCase(program.age().text())))
+          .ifPresent(programTags -> gauges.count(MetricNames.REGION_PROGRAM, programTags, 1));
+      addKeys(state, region, tags, now);
+      addKeyRing(state, region, tags, alive);
+      addSnapshots(state, region, tags, now);
+    });
   }
 
   private void addAgents(RegionId region, Tags tags, List<AgentRegistered> alive) {
@@ -112,16 +109,11 @@ record RegionGauges(ClusterStateReplica replica, LiveAgents agents, MultiGaugeUp
       gauges.flag(MetricNames.KEY_RING_PROBLEM, problemTags, condition == problem);
     }
     RegionJsonMapper.keyProtection(state, alive, account -> true)
-        .ifPresent(
-            protection -> {
-              addProblem(
-                  MetricNames.KEY_PROTECTION_PROBLEM,
-                  tags,
-                  protection.kind(),
-                  protection.problem());
-              gauges.count(
-                  MetricNames.SNAPSHOTS_UNPROTECTED, tags, protection.unprotectedSnapshots());
-            });
+        .ifPresent(protection -> {
+          addProblem(
+              MetricNames.KEY_PROTECTION_PROBLEM, tags, protection.kind(), protection.problem());
+          gauges.count(MetricNames.SNAPSHOTS_UNPROTECTED, tags, protection.unprotectedSnapshots());
+        });
   }
 
   private void addSnapshots(ClusterState state, RegionId region, Tags tags, Instant now) {

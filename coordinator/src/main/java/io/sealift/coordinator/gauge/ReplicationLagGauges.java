@@ -140,11 +140,10 @@ final class ReplicationLagGauges {
           .forEach(region -> wanted.computeIfAbsent(region, any -> new ArrayList<>()).add(version));
     }
     List<Backlog> backlogs = new ArrayList<>();
-    wanted.forEach(
-        (region, versions) ->
-            backlog(imageVersions, region, versions)
-                .or(() -> missedRollback(imageVersions, region))
-                .ifPresent(backlogs::add));
+    wanted.forEach((region, versions) ->
+        backlog(imageVersions, region, versions)
+            .or(() -> missedRollback(imageVersions, region))
+            .ifPresent(backlogs::add));
     return backlogs.isEmpty() ? Optional.empty() : Optional.of(backlogs);
   }
 
@@ -165,10 +164,9 @@ final class ReplicationLagGauges {
         versions
             .newestFirst()
             .dropWhile(version -> version.number() > newest.number())
-            .takeWhile(
-                version ->
-                    lacks.test(version.id())
-                        || !(versions.isReleased(version) || wanted.contains(version.id())))
+            .takeWhile(version ->
+                lacks.test(version.id())
+                    || !(versions.isReleased(version) || wanted.contains(version.id())))
             .map(Version::id)
             .filter(Set.copyOf(wanted)::contains);
     Optional<MissingVersion> latest =
@@ -191,24 +189,17 @@ final class ReplicationLagGauges {
             && versions
                 .newestFirst()
                 .takeWhile(version -> !versions.isReleased(version))
-                .anyMatch(
-                    version ->
-                        version.has(Version.Status.WITHDRAWN)
-                            && versions
-                                .in(version.id(), region)
-                                .filter(Image::isFinished)
-                                .isPresent());
+                .anyMatch(version ->
+                    version.has(Version.Status.WITHDRAWN)
+                        && versions.in(version.id(), region).filter(Image::isFinished).isPresent());
     if (!hasWithdrawn) {
       return Optional.empty();
     }
-    return missedDecisionAt.map(
-        since ->
-            new Backlog(
-                region,
-                since,
-                versions
-                    .latest()
-                    .map(latest -> new MissingVersion(region, "", latest.id(), since))));
+    return missedDecisionAt.map(since ->
+        new Backlog(
+            region,
+            since,
+            versions.latest().map(latest -> new MissingVersion(region, "", latest.id(), since))));
   }
 
   /**
@@ -230,13 +221,12 @@ final class ReplicationLagGauges {
           .offeredIn(host.report().region())
           .map(Version::id)
           .filter(latest -> latest.number() != hostVersion)
-          .map(
-              latest ->
-                  new MissingVersion(
-                      host.report().region(),
-                      host.report().host(),
-                      latest,
-                      missingSince(versions, hostVersion, latest, host.report().region())))
+          .map(latest ->
+              new MissingVersion(
+                  host.report().region(),
+                  host.report().host(),
+                  latest,
+                  missingSince(versions, hostVersion, latest, host.report().region())))
           .ifPresent(gaps::add);
     }
     return gaps;

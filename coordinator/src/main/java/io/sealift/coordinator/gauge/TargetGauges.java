@@ -86,9 +86,8 @@ final class TargetGauges {
         .ifPresent(limit -> gauges.rate(TargetMetricNames.LIMIT, tags, limit));
     Map<String, Long> stages = new HashMap<>(progress.statistics(target.id()).times().byStage());
     stages.put("queue", TargetHistory.of(state, target.id()).queuedTime().toMillis());
-    stages.forEach(
-        (stage, millis) ->
-            gauges.seconds(TargetMetricNames.STAGE, tags.and("stage", stage), millis / 1000.0));
+    stages.forEach((stage, millis) ->
+        gauges.seconds(TargetMetricNames.STAGE, tags.and("stage", stage), millis / 1000.0));
     if (!target.imported()) {
       LastProgress last = lastChange(target, targetProgress.bytesDone(), now);
       lastProgress.put(target.id(), last);

@@ -75,10 +75,7 @@ final class Impersonation {
         .filter(image -> !isGet || state.images().relation(call.account(), image).isEmpty())
         .map(Image::account)
         .or(() -> state.job(jobOrOperationId).map(CopyJob::account))
-        .or(
-            () ->
-                state
-                    .find(Operation.class, Operation.KIND + jobOrOperationId)
-                    .map(Operation::account));
+        .or(() ->
+            state.find(Operation.class, Operation.KIND + jobOrOperationId).map(Operation::account));
   }
 }

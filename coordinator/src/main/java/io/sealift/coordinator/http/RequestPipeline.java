@@ -114,29 +114,26 @@ public final class RequestPipeline {
     }
     Buffer body = Buffer.buffer();
     request
-        .handler(
-            chunk -> {
-              if (completeBody.isDone()) {
-                return;
-              }
-              try {
-                lengthCheck.accept(body.length() + chunk.length());
-                body.appendBuffer(chunk);
-              } catch (RefusedException e) {
-                completeBody.completeExceptionally(e);
-              }
-            })
+        .handler(chunk -> {
+          if (completeBody.isDone()) {
+            return;
+          }
+          try {
+            lengthCheck.accept(body.length() + chunk.length());
+            body.appendBuffer(chunk);
+          } catch (RefusedException e) {
+            completeBody.completeExceptionally(e);
+          }
+        })
         .exceptionHandler(completeBody::completeExceptionally)
-        .endHandler(
-            end -> {
-              if (!completeBody.isDone()) {
-                ConnectionGuard.GuardedConnection connection =
-                    ConnectionGuard.connectionOf(request);
-                connection.requestReceived();
-                connection.markWorking();
-                completeBody.complete(body);
-              }
-            });
+        .endHandler(end -> {
+          if (!completeBody.isDone()) {
+            ConnectionGuard.GuardedConnection connection = ConnectionGuard.connectionOf(request);
+            connection.requestReceived();
+            connection.markWorking();
+            completeBody.complete(body);
+          }
+        });
     request.resume();
   }
 
@@ -164,21 +161,19 @@ public final class RequestPipeline {
       result = CompletableFuture.failedFuture(e);
     }
     result
-        .thenApply(
-            response -> {
-              audit.recordAccepted();
-              return response;
-            })
-        .exceptionally(
-            failure -> {
-              ErrorResponse error = errors.of(unwrap(failure));
-              audit.recordRefused(
-                  unwrap(failure) instanceof RefusedException refused
-                      ? refused.refusal().reason()
-                      : RefusalReason.INTERNAL,
-                  error.code());
-              return error.response();
-            })
+        .thenApply(response -> {
+          audit.recordAccepted();
+          return response;
+        })
+        .exceptionally(failure -> {
+          ErrorResponse error = errors.of(unwrap(failure));
+          audit.recordRefused(
+              unwrap(failure) instanceof RefusedException refused
+                  ? refused.refusal().reason()
+                  : RefusalReason.INTERNAL,
+              error.code());
+          return error.response();
+        })
         .thenAccept(response -> write(exchange, response));
   }
 
@@ -232,17 +227,16 @@ public final class RequestPipeline {
       AuthenticationResult authentication, ReplayEffect effect, RequestAuditRecorder audit) {
     return authenticator
         .checkReplay(authentication, effect)
-        .whenComplete(
-            (result, failure) -> {
-              if (unwrap(failure) instanceof RefusedException) {
-                audit.markAsDenied();
-              }
-            });
+        .whenComplete((result, failure) -> {
+          if (unwrap(failure) instanceof RefusedException) {
+            audit.markAsDenied();
+          }
+        });
   }
 
   /** Writes a response. Safe for use by many threads. */
   public void write(HttpExchange exchange, Response response) {
-    if (Vertx.currentContext() == exchange.context()) {
+    if (exchange.context().equals(Vertx.currentContext())) {
       writer.write(exchange, response);
     } else {
       exchange.context().runOnContext(ignored -> writer.write(exchange, response));

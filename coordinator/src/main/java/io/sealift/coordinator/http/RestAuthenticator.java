@@ -245,7 +245,7 @@ record RestAuthenticator(
           || authenticator.isEnabled(caller.identity().accessKeyId());
     }
     try {
-      AuthenticationResult unused =
+      var _ =
           caller.session().isPresent()
               ? authenticator.sessions().authenticate(caller.session().get(), now)
               : authenticator.tokens().authenticate(caller.authorization(), now);

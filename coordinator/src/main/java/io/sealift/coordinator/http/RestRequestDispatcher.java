@@ -105,13 +105,12 @@ record RestRequestDispatcher(
                 runEndpoint(toRestCall(admitted, request, path, query), handler)
                     .thenApply(response -> whileAccepted(admitted.caller(), response)),
             request.workers())
-        .thenApply(
-            response -> {
-              if (response instanceof Response.Json json) {
-                audit.addResponse(json.body());
-              }
-              return response;
-            });
+        .thenApply(response -> {
+          if (response instanceof Response.Json json) {
+            audit.addResponse(json.body());
+          }
+          return response;
+        });
   }
 
   /**
@@ -121,20 +120,18 @@ record RestRequestDispatcher(
   private static CompletionStage<Response> runEndpoint(RestCall call, RouteHandler handler) {
     return CompletableFuture.completedFuture(call)
         .thenCompose(handler::handle)
-        .exceptionallyCompose(
-            failure -> {
-              if (RequestPipeline.unwrap(failure) instanceof RefusedException refused
-                  && refused.refusal().remedy().isPresent()) {
-                Remedy remedy = refused.refusal().remedy().get();
-                throw new RefusedException(
-                    refused
-                        .refusal()
-                        .with(
-                            AccessKeyRestrictions.remedyFor(
-                                call.identity(), call.account(), remedy)));
-              }
-              return CompletableFuture.failedFuture(failure);
-            });
+        .exceptionallyCompose(failure -> {
+          if (RequestPipeline.unwrap(failure) instanceof RefusedException refused
+              && refused.refusal().remedy().isPresent()) {
+            Remedy remedy = refused.refusal().remedy().get();
+            throw new RefusedException(
+                refused
+                    .refusal()
+                    .with(
+                        AccessKeyRestrictions.remedyFor(call.identity(), call.account(), remedy)));
+          }
+          return CompletableFuture.failedFuture(failure);
+        });
   }
 
   private record AdmittedRequest(Caller caller, Buffer body) {}

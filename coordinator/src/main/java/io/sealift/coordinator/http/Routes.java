@@ -176,14 +176,12 @@ public final class Routes {
   public Handler<HttpServerRequest> handler(Vertx vertx) {
     Router router = Router.router(vertx);
     all()
-        .forEach(
-            (key, route) ->
-                router
-                    .route(HttpMethod.valueOf(key.method()), key.path())
-                    .handler(routing -> dispatch(routing, route)));
-    refusals.forEach(
-        (path, refusal) ->
-            router.route(path).handler(routing -> dispatcher.refuse(routing.request(), refusal)));
+        .forEach((key, route) ->
+            router
+                .route(HttpMethod.valueOf(key.method()), key.path())
+                .handler(routing -> dispatch(routing, route)));
+    refusals.forEach((path, refusal) ->
+        router.route(path).handler(routing -> dispatcher.refuse(routing.request(), refusal)));
     router.route().order(-1).handler(this::requirePlainPath);
     methods.forEach(
         (path, allowed) -> router.route(path).handler(routing -> refuseMethod(routing, allowed)));

@@ -80,10 +80,9 @@ public record AccountScopedLookup(ClusterState state, AccountId account) {
     Image image =
         image(imageId)
             .filter(candidate -> candidate.region().equals(region))
-            .orElseThrow(
-                () ->
-                    new RefusedException(
-                        RefusalReason.NO_SUCH_IMAGE, field, describeInRegion(imageId, region)));
+            .orElseThrow(() ->
+                new RefusedException(
+                    RefusalReason.NO_SUCH_IMAGE, field, describeInRegion(imageId, region)));
     image.snapshots().forEach(disk -> requireAvailable(field, disk));
     return image.snapshots();
   }
@@ -93,10 +92,9 @@ public record AccountScopedLookup(ClusterState state, AccountId account) {
     return snapshot(snapshotId)
         .filter(snapshot -> snapshot.region().equals(region))
         .map(snapshot -> requireAvailable(field, snapshot.snapshotId()))
-        .orElseThrow(
-            () ->
-                new RefusedException(
-                    RefusalReason.NO_SUCH_SNAPSHOT, field, describeInRegion(snapshotId, region)));
+        .orElseThrow(() ->
+            new RefusedException(
+                RefusalReason.NO_SUCH_SNAPSHOT, field, describeInRegion(snapshotId, region)));
   }
 
   public static String describeInRegion(String id, RegionId region) {
@@ -122,10 +120,8 @@ public record AccountScopedLookup(ClusterState state, AccountId account) {
     return state
         .job(id)
         .filter(job -> job.account().equals(account))
-        .orElseThrow(
-            () ->
-                RefusedException.notFound(
-                    "jobId", "there is no job " + id + " that can still change"));
+        .orElseThrow(() ->
+            RefusedException.notFound("jobId", "there is no job " + id + " that can still change"));
   }
 
   /** Returns the account's encryption key with this id, unless the key has been destroyed. */
@@ -248,11 +244,9 @@ public record AccountScopedLookup(ClusterState state, AccountId account) {
    */
   public void requireNotCopied(String field, ImageId imageId, RegionId target) {
     runningCopyOf(imageId, Optional.of(target))
-        .ifPresent(
-            running -> {
-              throw new RefusedException(
-                  RefusalReason.COPY_RUNNING, field, running.jobId(), target);
-            });
+        .ifPresent(running -> {
+          throw new RefusedException(RefusalReason.COPY_RUNNING, field, running.jobId(), target);
+        });
   }
 
   /**

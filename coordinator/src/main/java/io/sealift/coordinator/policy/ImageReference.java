@@ -43,7 +43,7 @@ public record ImageReference(
   private static final int MAX_LISTED_VERSIONS = 12;
 
   public ImageReference(ImageVersions versions, Optional<Integer> number, Optional<Image> image) {
-    this(versions, number, image, unused -> true);
+    this(versions, number, image, _ -> true);
   }
 
   public ImageReference within(Predicate<RegionId> scope) {
@@ -84,20 +84,18 @@ public record ImageReference(
             : name.account().flatMap(state::account).map(Account::accountId))
         .map(owner -> new ImageVersions(state, new ImageNameId(owner, name.name()), caller))
         .filter(versions -> versions.newestFirst().findAny().isPresent())
-        .map(
-            versions ->
-                new ImageReference(
-                    versions,
-                    digest
-                        .map(
-                            requestedDigest ->
-                                versions
-                                    .withDigest(requestedDigest)
-                                    .findFirst()
-                                    .map(Version::number)
-                                    .orElse(0))
-                        .or(() -> number),
-                    Optional.empty()));
+        .map(versions ->
+            new ImageReference(
+                versions,
+                digest
+                    .map(requestedDigest ->
+                        versions
+                            .withDigest(requestedDigest)
+                            .findFirst()
+                            .map(Version::number)
+                            .orElse(0))
+                    .or(() -> number),
+                Optional.empty()));
   }
 
   private static ImageDigest parseDigest(String text) {
@@ -177,17 +175,16 @@ public record ImageReference(
     if (number.isEmpty()) {
       return versions
           .latest()
-          .or(() -> newestMarkedReleased(unused -> true))
+          .or(() -> newestMarkedReleased(_ -> true))
           .orElseThrow(() -> noReleasedVersionError(RefusalReason.NOT_FOUND, ""));
     }
     return number
         .filter(requestedNumber -> requestedNumber > 0)
         .flatMap(versions::find)
-        .orElseThrow(
-            () ->
-                RefusedException.notFound(
-                    FIELD,
-                    "%s has no such version; there are: %s".formatted(name(), describeVersions())));
+        .orElseThrow(() ->
+            RefusedException.notFound(
+                FIELD,
+                "%s has no such version; there are: %s".formatted(name(), describeVersions())));
   }
 
   /**
@@ -201,20 +198,18 @@ public record ImageReference(
     if (image.isPresent()) {
       return image
           .filter(candidate -> candidate.region().equals(region))
-          .orElseThrow(
-              () ->
-                  RefusedException.notFound(
-                      FIELD,
-                      "image %s is in region %s, not in %s"
-                          .formatted(image.get().imageId(), image.get().region(), region)));
+          .orElseThrow(() ->
+              RefusedException.notFound(
+                  FIELD,
+                  "image %s is in region %s, not in %s"
+                      .formatted(image.get().imageId(), image.get().region(), region)));
     }
     if (number.isEmpty()) {
       return versions
           .latestIn(region)
-          .or(
-              () ->
-                  newestMarkedReleased(version -> versions.in(version.id(), region).isPresent())
-                      .flatMap(version -> versions.in(version.id(), region)))
+          .or(() ->
+              newestMarkedReleased(version -> versions.in(version.id(), region).isPresent())
+                  .flatMap(version -> versions.in(version.id(), region)))
           .orElseThrow(
               () -> noReleasedVersionError(RefusalReason.NOT_IN_REGION, " in region " + region));
     }
@@ -256,14 +251,11 @@ public record ImageReference(
     Optional<RegionId> nonPilotRegion =
         regions.stream().filter(region -> !versions.pilots().contains(region)).findFirst();
     return regions.stream()
-        .flatMap(
-            region ->
-                (number.isEmpty()
-                        ? (nonPilotRegion.isEmpty()
-                            ? versions.latestIn(region)
-                            : releasedIn(region))
-                        : image.or(() -> versions.in(version().id(), region)))
-                    .stream())
+        .flatMap(region ->
+            (number.isEmpty()
+                    ? (nonPilotRegion.isEmpty() ? versions.latestIn(region) : releasedIn(region))
+                    : image.or(() -> versions.in(version().id(), region)))
+                .stream())
         .max(
             Comparator.<Image>comparingInt(candidate -> candidate.version().number())
                 .thenComparing(versions::isUsable))
@@ -284,19 +276,18 @@ public record ImageReference(
    * image.
    */
   public Image anywhere(Predicate<RegionId> hasAgent, Function<RegionId, Reachability> links) {
-    return image.orElseGet(
-        () ->
-            versions
-                .images(version().id())
-                .min(
-                    Comparator.<Image, Boolean>comparing(candidate -> !versions.isUsable(candidate))
-                        .thenComparing(candidate -> !hasAgent.test(candidate.region()))
-                        .thenComparing(candidate -> links.apply(candidate.region()).rank())
-                        .thenComparing(candidate -> !candidate.isFinished())
-                        .thenComparing(candidate -> candidate.source().isPresent())
-                        .thenComparing(Image::createdAt)
-                        .thenComparing(Image::imageId))
-                .orElseThrow());
+    return image.orElseGet(() ->
+        versions
+            .images(version().id())
+            .min(
+                Comparator.<Image, Boolean>comparing(candidate -> !versions.isUsable(candidate))
+                    .thenComparing(candidate -> !hasAgent.test(candidate.region()))
+                    .thenComparing(candidate -> links.apply(candidate.region()).rank())
+                    .thenComparing(candidate -> !candidate.isFinished())
+                    .thenComparing(candidate -> candidate.source().isPresent())
+                    .thenComparing(Image::createdAt)
+                    .thenComparing(Image::imageId))
+            .orElseThrow());
   }
 
   /**
@@ -316,10 +307,9 @@ public record ImageReference(
     return versions
         .latest()
         .filter(latest -> number.isEmpty() && latest.number() > resolved.version().number())
-        .map(
-            latest ->
-                "region %s is behind: it has %s, and the latest is %s"
-                    .formatted(resolved.region(), resolved.version(), latest.id()))
+        .map(latest ->
+            "region %s is behind: it has %s, and the latest is %s"
+                .formatted(resolved.region(), resolved.version(), latest.id()))
         .or(() -> newerVersionNotice(resolved));
   }
 
@@ -330,10 +320,9 @@ public record ImageReference(
         .filter(version -> version.status().isOpen())
         .filter(version -> !versions.images(version.id()).allMatch(ImageVersions::isFailedOrLost))
         .findFirst()
-        .map(
-            version ->
-                "%s is newer, but not released yet; this is %s"
-                    .formatted(version.id(), resolved.version()));
+        .map(version ->
+            "%s is newer, but not released yet; this is %s"
+                .formatted(version.id(), resolved.version()));
   }
 
   /**

@@ -96,10 +96,9 @@ public record PublisherSignatureValidator(ImageVersions versions) {
   public Optional<Version> addSignature(Version version, PublisherSignature signature) {
     List<PublisherSignature> signatures = new ArrayList<>(version.signatures());
     if (signatures.stream()
-        .anyMatch(
-            existing ->
-                existing.signer().equals(signature.signer())
-                    && existing.text().equals(signature.text()))) {
+        .anyMatch(existing ->
+            existing.signer().equals(signature.signer())
+                && existing.text().equals(signature.text()))) {
       return Optional.of(version);
     }
     if (signatures.size() >= MAX_SIGNATURES && isTrustedByRule(signature)) {

@@ -25,15 +25,14 @@ public final class QuotaValidator {
     long usedBytes = state.usage().storedBytes(account, region);
     return Quota.of(state, account, region)
         .filter(quota -> Math.max(bytes, 1) > quota.bytes() - usedBytes)
-        .map(
-            quota ->
-                "account %s has a quota of %s in region %s, uses %s, and needs %s"
-                    .formatted(
-                        account,
-                        ByteSize.formatRounded(quota.bytes()),
-                        region,
-                        ByteSize.formatRounded(usedBytes),
-                        bytes == 0 ? "more" : ByteSize.formatRounded(bytes) + " more"));
+        .map(quota ->
+            "account %s has a quota of %s in region %s, uses %s, and needs %s"
+                .formatted(
+                    account,
+                    ByteSize.formatRounded(quota.bytes()),
+                    region,
+                    ByteSize.formatRounded(usedBytes),
+                    bytes == 0 ? "more" : ByteSize.formatRounded(bytes) + " more"));
   }
 
   /** Returns the bytes that the account may still store; empty without a quota. */

@@ -127,10 +127,9 @@ public final class RequestFieldValidator {
     } else if (!TextSanitizer.isPrintable(text)) {
       problem = Optional.of(TextSanitizer.UNSAFE_TEXT_MESSAGE);
     }
-    problem.ifPresent(
-        reason -> {
-          throw new RefusedException(RefusalReason.MALFORMED_DESCRIPTION, field, reason);
-        });
+    problem.ifPresent(reason -> {
+      throw new RefusedException(RefusalReason.MALFORMED_DESCRIPTION, field, reason);
+    });
   }
 
   public static void versionLabel(String text) {

@@ -97,9 +97,8 @@ public final class VersionNumbering {
     return !state.byPrefix(UnreadableSnapshotsMarker.KIND).isEmpty()
         || state.all(RegionStore.class, RegionStore.KIND).stream()
             .flatMap(store -> state.openWork().rebuild(store.region()).stream())
-            .anyMatch(
-                running ->
-                    running.kind() instanceof Operation.Rebuild rebuild && rebuild.automatic());
+            .anyMatch(running ->
+                running.kind() instanceof Operation.Rebuild rebuild && rebuild.automatic());
   }
 
   /**
@@ -116,13 +115,12 @@ public final class VersionNumbering {
     Stream<Version> notYetInTargets =
         versions
             .newestFirst()
-            .takeWhile(
-                version ->
-                    versions.rule().isEmpty()
-                        && versions
-                            .images(version.id())
-                            .map(Image::region)
-                            .noneMatch(targets::contains))
+            .takeWhile(version ->
+                versions.rule().isEmpty()
+                    && versions
+                        .images(version.id())
+                        .map(Image::region)
+                        .noneMatch(targets::contains))
             .filter(version -> version.has(Version.Status.RELEASED));
     return Stream.concat(versions.newestFirst().limit(1), notYetInTargets)
         .map(Version::id)

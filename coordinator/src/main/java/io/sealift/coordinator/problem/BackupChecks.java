@@ -33,11 +33,10 @@ final class BackupChecks {
 
       Optional<ProblemFinding> finding =
           checkMachine(machine)
-              .or(
-                  () ->
-                      machine.region().isEmpty()
-                          ? checkCluster(machine, remoteSites, hasNoOtherLocation)
-                          : Optional.empty());
+              .or(() ->
+                  machine.region().isEmpty()
+                      ? checkCluster(machine, remoteSites, hasNoOtherLocation)
+                      : Optional.empty());
       finding
           .map(problem -> machine.region().map(problem::in).orElse(problem))
           .ifPresent(findings::add);
@@ -92,12 +91,11 @@ final class BackupChecks {
       MachineBackupJson machine, ProblemCode... codes) {
     return machine
         .region()
-        .map(
-            region ->
-                RootCauseAnalysis.in(region, codes)
-                    .or(
-                        RootCauseAnalysis.in(
-                            region, ProblemCode.KEYS_UNAVAILABLE, ProblemCode.KEY_RING_MISSING)))
+        .map(region ->
+            RootCauseAnalysis.in(region, codes)
+                .or(
+                    RootCauseAnalysis.in(
+                        region, ProblemCode.KEYS_UNAVAILABLE, ProblemCode.KEY_RING_MISSING)))
         .orElse(RootCauseAnalysis.NONE);
   }
 
@@ -111,11 +109,10 @@ final class BackupChecks {
     if (headOffice.state().is(BackupState.UNSENT)) {
       ProblemFinding unsent = finding(ProblemCode.BACKUP_LOCAL, headOffice, "is not sent");
 
-      remoteSites.forEach(
-          remoteSite ->
-              unsent.causedBy(
-                  RootCauseAnalysis.in(
-                      remoteSite, ProblemCode.NO_AGENT, ProblemCode.SITE_CANNOT_WRITE)));
+      remoteSites.forEach(remoteSite ->
+          unsent.causedBy(
+              RootCauseAnalysis.in(
+                  remoteSite, ProblemCode.NO_AGENT, ProblemCode.SITE_CANNOT_WRITE)));
       return Optional.of(unsent);
     }
     if (hasNoOtherLocation) {

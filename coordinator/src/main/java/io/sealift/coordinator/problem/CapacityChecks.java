@@ -123,7 +123,8 @@ final class CapacityChecks {
     if (filling.isEmpty()) {
       return Optional.empty();
     }
-    RegionJson fullest = Collections.min(filling, Comparator.comparing(RegionJson::storeFreeBytes));
+    RegionJson fullest =
+        Collections.min(filling, Comparator.comparingLong(RegionJson::storeFreeBytes));
     RegionId id = fullest.region();
     String message =
         filling.size() == 1

@@ -54,13 +54,15 @@ final class ClusterChecks {
     // is not reported, because it could just be the time for which the cluster was down.
     boolean jumpedWhileRunning = isLarge(Duration.between(monotonicNow, now));
     if (isLarge(jump) && (jumpedWhileRunning || jump.isNegative() || jump.toDays() > 0)) {
-      String message =
-          "The coordinator's clock is %s the time that the cluster has counted. Correct it if it is"
-              + " wrong. After a correction or a long stop, this warning ends by itself.";
+
       findings.add(
           new ProblemFinding(
                   ProblemCode.CLOCK_JUMPED, CLUSTER, "The coordinator's clock is in doubt")
-              .detail(message.formatted(describeSkew(jump)))
+              .detail(
+                  ("The coordinator's clock is %s the time that the cluster has counted. Correct it"
+                       + " if it is wrong. After a correction or a long stop, this warning ends by"
+                       + " itself.")
+                      .formatted(describeSkew(jump)))
               .warning());
     }
     for (RegionId region : state.regions()) {
@@ -103,20 +105,18 @@ final class ClusterChecks {
     agents
         .contacts()
         .cutOffSince()
-        .ifPresent(
-            since ->
-                findings.add(
-                    new ProblemFinding(
-                            ProblemCode.HEAD_OFFICE_CUT_OFF,
-                            CLUSTER,
-                            "The head office is cut off from %s sites"
-                                .formatted(hearsSome ? "most" : "its"))
-                        .detail(
-                            silenceReason(state, agents.links())
-                                + " Hosts still read at their sites.")
-                        .since(since)
-                        .causedBy(ProblemFinding::cutsOffAll)
-                        .shownTo(caller -> true)));
+        .ifPresent(since ->
+            findings.add(
+                new ProblemFinding(
+                        ProblemCode.HEAD_OFFICE_CUT_OFF,
+                        CLUSTER,
+                        "The head office is cut off from %s sites"
+                            .formatted(hearsSome ? "most" : "its"))
+                    .detail(
+                        silenceReason(state, agents.links()) + " Hosts still read at their sites.")
+                    .since(since)
+                    .causedBy(ProblemFinding::cutsOffAll)
+                    .shownTo(caller -> true)));
   }
 
   private static String silenceReason(ClusterState state, LinkProbeResults links) {
@@ -155,11 +155,10 @@ final class ClusterChecks {
     if (unconfirmed.isPresent()) {
       String message =
           Restore.unconfirmedLoss(state)
-              .map(
-                  loss ->
-                      loss
-                          + " Releases, access keys and shares wait for confirmation. Log in with"
-                          + " the coordinator's new administrator.env.")
+              .map(loss ->
+                  loss
+                      + " Releases, access keys and shares wait for confirmation. Log in with"
+                      + " the coordinator's new administrator.env.")
               .orElse("Releases, and access keys and shares from a backup, wait for confirmation.");
       findings.add(
           new ProblemFinding(
@@ -201,11 +200,10 @@ final class ClusterChecks {
       webhook
           .failure()
           .map(reason -> "Messages to %s fail: %s.".formatted(webhook.origin(), reason))
-          .map(
-              message ->
-                  new ProblemFinding(
-                          ProblemCode.WEBHOOK_FAILING, webhook.webhookId(), "A webhook fails")
-                      .detail(message))
+          .map(message ->
+              new ProblemFinding(
+                      ProblemCode.WEBHOOK_FAILING, webhook.webhookId(), "A webhook fails")
+                  .detail(message))
           .ifPresent(finding -> findings.add(finding.warning().remedy(test)));
     }
   }
@@ -214,18 +212,16 @@ final class ClusterChecks {
       ClusterCertificates certificates, Instant now, List<ProblemFinding> findings) {
     certificates
         .apiProblem()
-        .map(
-            reason ->
-                "The reason: %s. Correct the files; the coordinator needs no restart."
-                    .formatted(reason))
-        .ifPresent(
-            message ->
-                findings.add(
-                    new ProblemFinding(
-                            ProblemCode.CERTIFICATE_UNUSABLE,
-                            "the API",
-                            "The API cannot use its certificate")
-                        .detail(message)));
+        .map(reason ->
+            "The reason: %s. Correct the files; the coordinator needs no restart."
+                .formatted(reason))
+        .ifPresent(message ->
+            findings.add(
+                new ProblemFinding(
+                        ProblemCode.CERTIFICATE_UNUSABLE,
+                        "the API",
+                        "The API cannot use its certificate")
+                    .detail(message)));
     certificates.inUse().stream()
         .filter(certificate -> certificate.json().needsUser())
         .forEach(certificate -> findings.add(expiring(certificate, now)));
@@ -270,9 +266,8 @@ final class ClusterChecks {
     if (certificate.renews() && certificate.expiresAt().isBefore(now)) {
       certificate
           .region()
-          .ifPresent(
-              region ->
-                  finding.remedy(Remedy.of("to join the machine again", "region add", region)));
+          .ifPresent(region ->
+              finding.remedy(Remedy.of("to join the machine again", "region add", region)));
     }
     return finding;
   }
@@ -288,22 +283,19 @@ final class ClusterChecks {
     Map<ClosedLink, Set<AccountId>> ownersByLink = new LinkedHashMap<>();
     for (TargetCopy copy : state.openWork().openTargets()) {
       copy.fetchesFrom(state)
-          .flatMap(
-              source ->
-                  regions
-                      .agents()
-                      .links()
-                      .whyClosed(source, copy.region(), now)
-                      .map(reason -> new ClosedLink(source, copy.region(), reason)))
+          .flatMap(source ->
+              regions
+                  .agents()
+                  .links()
+                  .whyClosed(source, copy.region(), now)
+                  .map(reason -> new ClosedLink(source, copy.region(), reason)))
           // Skip copies that make progress although the last connectivity probe failed.
           .filter(link -> regions.progress().of(state, copy, now).bytesPerSecond().isEmpty())
-          .ifPresent(
-              link ->
-                  ownersByLink.computeIfAbsent(link, any -> new HashSet<>()).add(copy.account()));
+          .ifPresent(link ->
+              ownersByLink.computeIfAbsent(link, any -> new HashSet<>()).add(copy.account()));
     }
-    ownersByLink.forEach(
-        (link, owners) ->
-            findings.add(addAdvice(closedLink(link, owners), link, regions.agents().links(), now)));
+    ownersByLink.forEach((link, owners) ->
+        findings.add(addAdvice(closedLink(link, owners), link, regions.agents().links(), now)));
     ownersByLink.keySet().stream()
         .collect(Collectors.groupingBy(ClosedLink::source, TreeMap::new, Collectors.toList()))
         .values()
@@ -333,13 +325,11 @@ final class ClusterChecks {
             "%d sites cannot reach %s".formatted(links.size(), first.source()))
         .detail("Copies wait. Check the firewall and the address of %s.".formatted(first.source()))
         .in(first.source())
-        .shownTo(
-            caller ->
-                caller.scope().isEmpty()
-                    && links.stream()
-                        .anyMatch(
-                            link ->
-                                owners.getOrDefault(link, Set.of()).contains(caller.account())));
+        .shownTo(caller ->
+            caller.scope().isEmpty()
+                && links.stream()
+                    .anyMatch(
+                        link -> owners.getOrDefault(link, Set.of()).contains(caller.account())));
   }
 
   private static ProblemFinding closedLink(ClosedLink link, Set<AccountId> owners) {

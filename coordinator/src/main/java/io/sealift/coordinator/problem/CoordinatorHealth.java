@@ -69,14 +69,13 @@ public final class CoordinatorHealth {
     return (account, trace, command, accessKeyId) ->
         sender
             .send(account, trace, command, accessKeyId)
-            .whenComplete(
-                (outcome, problem) -> {
-                  if (problem == null) {
-                    kafka.markResolved(CHANGES_COMPONENT);
-                  } else {
-                    kafka.report(CHANGES_COMPONENT, "was not decided in time");
-                  }
-                });
+            .whenComplete((outcome, problem) -> {
+              if (problem == null) {
+                kafka.markResolved(CHANGES_COMPONENT);
+              } else {
+                kafka.report(CHANGES_COMPONENT, "was not decided in time");
+              }
+            });
   }
 
   /** Inserts the problems of this coordinator and of Kafka at the front of the list. */

@@ -119,12 +119,11 @@ final class HostChecks {
   private static void checkWithdrawn(ClusterState state, List<ProblemFinding> findings) {
     state.all(FollowingHost.class, FollowingHost.KIND).stream()
         .filter(host -> HostVersionStatusResolver.hasWithdrawn(state, host))
-        .filter(
-            host ->
-                new ImageVersions(state, host.nameId(), host.account())
-                    .newestFirst()
-                    .findAny()
-                    .isPresent())
+        .filter(host ->
+            new ImageVersions(state, host.nameId(), host.account())
+                .newestFirst()
+                .findAny()
+                .isPresent())
         .collect(
             Collectors.groupingBy(
                 host -> List.of(host.account(), host.nameId()),
@@ -174,9 +173,8 @@ final class HostChecks {
   private static ProblemFinding finding(ClusterState state, List<FollowingHost> hosts) {
     Optional<FollowingHost> firstBehind =
         hosts.stream()
-            .filter(
-                host ->
-                    HostVersionStatusResolver.lastKnownState(state, host) == FollowerState.BEHIND)
+            .filter(host ->
+                HostVersionStatusResolver.lastKnownState(state, host) == FollowerState.BEHIND)
             .findFirst();
     FollowingHost first = firstBehind.orElse(hosts.get(0));
     HostReport report = first.report();
@@ -187,14 +185,15 @@ final class HostChecks {
         new HostReportApi.HostRemoval(image, report.region(), report.host(), Optional.empty());
     ProblemFinding finding;
     if (HostVersionStatusResolver.lastKnownState(state, first) == FollowerState.SILENT) {
-      String message =
-          "%s has not reported on %s for three hours. Check 'sealift image follow' there.";
+
       finding =
           new ProblemFinding(
                   ProblemCode.HOST_SILENT,
                   subject,
                   "%s has no report from %s".formatted(image, hostSummary(hosts)))
-              .detail(message.formatted(hostDescription, image))
+              .detail(
+                  "%s has not reported on %s for three hours. Check 'sealift image follow' there."
+                      .formatted(hostDescription, image))
               // Hosts cannot report during an unconfirmed restore, which suspends their access
               // keys.
               .causedBy(
@@ -262,10 +261,9 @@ final class HostChecks {
     return finding
         .ownedBy(
             first.account(), image.equals(nameId.name()) ? Optional.of(image) : Optional.empty())
-        .shownTo(
-            caller ->
-                caller.account().equals(first.account())
-                    && caller.covers(nameId)
-                    && hosts.stream().allMatch(host -> caller.covers(host.report().region())));
+        .shownTo(caller ->
+            caller.account().equals(first.account())
+                && caller.covers(nameId)
+                && hosts.stream().allMatch(host -> caller.covers(host.report().region())));
   }
 }

@@ -105,11 +105,10 @@ record ImageChecks(
     List<String> reporters =
         reports.stream()
             .map(DigestMismatch::reporter)
-            .map(
-                reporter ->
-                    reporter.account().equals(owner)
-                        ? reporter.name()
-                        : "account " + reporter.account())
+            .map(reporter ->
+                reporter.account().equals(owner)
+                    ? reporter.name()
+                    : "account " + reporter.account())
             .distinct()
             .toList();
     String description =
@@ -153,10 +152,8 @@ record ImageChecks(
         && !version.expiredAt().containsKey(lost.region())
         && new ImageVersions(state, version.id().nameId())
             .images(version.id())
-            .noneMatch(
-                other ->
-                    other.region().equals(lost.region())
-                        && other.status() == ImageStatus.AVAILABLE);
+            .noneMatch(other ->
+                other.region().equals(lost.region()) && other.status() == ImageStatus.AVAILABLE);
   }
 
   private ProblemFinding lostFinding(RegionId region, AccountId owner, List<Image> images) {
@@ -180,15 +177,13 @@ record ImageChecks(
     images.stream()
         .map(image -> regionsIfLostEverywhere(image).stream().findFirst())
         .distinct()
-        .forEach(
-            firstRegion ->
-                finding.causedBy(
-                    firstRegion
-                        .map(
-                            regionId ->
-                                RootCauseAnalysis.in(regionId, ProblemCode.IMAGES_LOST)
-                                    .and(cause -> cause.isOwnedBy(owner)))
-                        .orElse(RootCauseAnalysis.NONE)));
+        .forEach(firstRegion ->
+            finding.causedBy(
+                firstRegion
+                    .map(regionId ->
+                        RootCauseAnalysis.in(regionId, ProblemCode.IMAGES_LOST)
+                            .and(cause -> cause.isOwnedBy(owner)))
+                    .orElse(RootCauseAnalysis.NONE)));
     return finding;
   }
 

@@ -63,10 +63,9 @@ final class PilotChecks {
       return finding.remedy(
           Remedy.of("import a better build, or take the pilots back", "image rollback", id));
     }
-    obstacles.forEach(
-        obstacle ->
-            finding.causedBy(
-                obstacle.region().map(RootCauseAnalysis::outageOf).orElse(RootCauseAnalysis.NONE)));
+    obstacles.forEach(obstacle ->
+        finding.causedBy(
+            obstacle.region().map(RootCauseAnalysis::outageOf).orElse(RootCauseAnalysis.NONE)));
     finding.remedy(Remedy.of("if you have tested it yourself", "image release", id));
     // The rule's time may be shorter than the hosts need for their next pass.
     boolean isEarly = pilot.version().readyAt().orElse(now).plus(HostChecks.MAX_LAG).isAfter(now);

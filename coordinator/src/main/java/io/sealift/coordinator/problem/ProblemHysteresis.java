@@ -65,10 +65,9 @@ final class ProblemHysteresis {
     Set<String> presentIdentities =
         findings.stream().map(ProblemFinding::identity).collect(Collectors.toSet());
     previousTracks.values().stream()
-        .filter(
-            previous ->
-                !presentIdentities.contains(previous.finding().identity())
-                    && lingers(previous, findings, now))
+        .filter(previous ->
+            !presentIdentities.contains(previous.finding().identity())
+                && lingers(previous, findings, now))
         .toList()
         .forEach(previous -> findings.add(previous.finding()));
 

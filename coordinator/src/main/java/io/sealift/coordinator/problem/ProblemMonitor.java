@@ -118,44 +118,40 @@ public final class ProblemMonitor implements AutoCloseable {
 
   private List<ProblemFinding> check(Instant now) {
     List<ProblemFinding> findings = new ArrayList<>();
-    replica.visit(
-        state -> {
-          regions.agents().contacts().update(state, now);
-          ClusterChecks.checkHeadOfficeLink(state, regions.agents(), now, findings);
-          List<RegionJson> regionJsons = regions.regionsWithoutTargets(state, now);
-          regionJsons.forEach(
-              region ->
-                  new RegionChecks(
-                          state, region, local.backups().isLocal(region.region()), findings)
-                      .run(regions.agents(), now));
-          ClusterChecks.checkLinks(state, regions, now, findings);
-          var ruleChecks = new ReplicationRuleChecks(state, regions.agents(), policy, now);
-          ImageChecks images =
-              new ImageChecks(
-                  state,
-                  (source, target) ->
-                      regions.agents().links().expected(source, target, now) == Reachability.CLOSED,
-                  ruleChecks::willReplace);
-          regionJsons.forEach(region -> images.checkRegion(region, findings));
-          images.checkFaultySources(findings);
-          ruleScanner
-              .next(
-                  state,
-                  (versions, retained) -> {
-                    capacity.measure(versions, now);
-                    return ruleChecks.check(versions, retained);
-                  })
-              .forEach(findings::addAll);
-          new UnreleasedNameChecks(state).check(findings);
-          capacity.check(state, regionJsons, local.backups().bytesForRemoteSites(), findings);
-          hosts.check(state, findings);
-          ReleaseSkewChecks.check(state, regionJsons, regions.agents(now), findings);
-          ClusterChecks.checkClocks(
-              state, regions.agents(), now, monotonicClock.instant(), findings);
-          ClusterChecks.checkRestore(state, findings);
+    replica.visit(state -> {
+      regions.agents().contacts().update(state, now);
+      ClusterChecks.checkHeadOfficeLink(state, regions.agents(), now, findings);
+      List<RegionJson> regionJsons = regions.regionsWithoutTargets(state, now);
+      regionJsons.forEach(region ->
+          new RegionChecks(state, region, local.backups().isLocal(region.region()), findings)
+              .run(regions.agents(), now));
+      ClusterChecks.checkLinks(state, regions, now, findings);
+      var ruleChecks = new ReplicationRuleChecks(state, regions.agents(), policy, now);
+      ImageChecks images =
+          new ImageChecks(
+              state,
+              (source, target) ->
+                  regions.agents().links().expected(source, target, now) == Reachability.CLOSED,
+              ruleChecks::willReplace);
+      regionJsons.forEach(region -> images.checkRegion(region, findings));
+      images.checkFaultySources(findings);
+      ruleScanner
+          .next(
+              state,
+              (versions, retained) -> {
+                capacity.measure(versions, now);
+                return ruleChecks.check(versions, retained);
+              })
+          .forEach(findings::addAll);
+      new UnreleasedNameChecks(state).check(findings);
+      capacity.check(state, regionJsons, local.backups().bytesForRemoteSites(), findings);
+      hosts.check(state, findings);
+      ReleaseSkewChecks.check(state, regionJsons, regions.agents(now), findings);
+      ClusterChecks.checkClocks(state, regions.agents(), now, monotonicClock.instant(), findings);
+      ClusterChecks.checkRestore(state, findings);
 
-          ClusterChecks.checkWebhooks(state, findings);
-        });
+      ClusterChecks.checkWebhooks(state, findings);
+    });
     List<RegionId> remoteSites =
         local.backups().isReadyForRemoteSites()
             ? replica.regions().stream().filter(region -> !local.backups().isLocal(region)).toList()

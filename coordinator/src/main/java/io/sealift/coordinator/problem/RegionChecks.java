@@ -73,10 +73,9 @@ record RegionChecks(
                 agents.views().behind(region.region(), now).stream(),
                 state.openWork().keyChangesIn(region.region()).stream()
                     .filter(RegionChecks::withdrawsKey)
-                    .map(
-                        change ->
-                            new ViewSyncTracker.SiteLag(
-                                "it has not disabled a key yet", change.createdAt())))
+                    .map(change ->
+                        new ViewSyncTracker.SiteLag(
+                            "it has not disabled a key yet", change.createdAt())))
             .min(Comparator.comparing(ViewSyncTracker.SiteLag::since))
             .filter(siteLag -> siteLag.since().plus(PROPAGATION_GRACE_PERIOD).isBefore(now));
     writeProblem.ifPresent(this::reportCannotWrite);
@@ -145,13 +144,12 @@ record RegionChecks(
                     Restore.awaitsComparison(state, region.region())
                         ? RootCauseAnalysis.any(ProblemCode.RESTORE_COMPARING)
                         : RootCauseAnalysis.NONE))
-        .textUnderCause(
-            cause ->
-                region.agents() == 0
-                    ? Optional.of(
-                        region.region()
-                            + " is behind: releases, rollbacks and disabled keys do not reach it")
-                    : Optional.empty())
+        .textUnderCause(cause ->
+            region.agents() == 0
+                ? Optional.of(
+                    region.region()
+                        + " is behind: releases, rollbacks and disabled keys do not reach it")
+                : Optional.empty())
         .since(siteLag.since())
         .warning();
   }
@@ -206,36 +204,32 @@ record RegionChecks(
         add(ProblemCode.NO_AGENT, "%s is offline")
             .tentative(contact == SiteContact.RECONNECTING || contact == SiteContact.ONLINE)
             .detail("If only its link is down, its hosts still read." + portAdvice)
-            .causedBy(
-                cause ->
-                    cause.cutsOff(id)
-                        || (contact == SiteContact.UNKNOWN && widerOutage.test(cause)))
-            .textUnderCause(
-                cause ->
-                    Optional.of(
-                        cause.isIn(id)
-                            ? id + " is offline"
-                            : "The state of %s is unknown".formatted(id)))
+            .causedBy(cause ->
+                cause.cutsOff(id) || (contact == SiteContact.UNKNOWN && widerOutage.test(cause)))
+            .textUnderCause(cause ->
+                Optional.of(
+                    cause.isIn(id)
+                        ? id + " is offline"
+                        : "The state of %s is unknown".formatted(id)))
             .remedy(Remedy.of("to see its last checks and log", "region logs", id));
     region.lastSeenAt().ifPresent(finding::since);
   }
 
   private void checkStore(Optional<WriteProblem> writeProblem) {
     RegionStore.missing(state, region.region())
-        .ifPresent(
-            missing ->
-                add(ProblemCode.STORE_MISSING, "The store of %s is missing")
-                    .detail(
-                        "Its images cannot be used. Mount it."
-                            + " The agent's service then starts by itself."
-                            + TRIAL_HINT)
-                    .since(missing.since())
-                    .cuttingOff()
-                    .remedy(
-                        Remedy.of(
-                            "if it is lost, start them with an empty store, and run",
-                            "region accept-store",
-                            region.region())));
+        .ifPresent(missing ->
+            add(ProblemCode.STORE_MISSING, "The store of %s is missing")
+                .detail(
+                    "Its images cannot be used. Mount it."
+                        + " The agent's service then starts by itself."
+                        + TRIAL_HINT)
+                .since(missing.since())
+                .cuttingOff()
+                .remedy(
+                    Remedy.of(
+                        "if it is lost, start them with an empty store, and run",
+                        "region accept-store",
+                        region.region())));
     Optional<String> outage = region.store().flatMap(StoreJson::problem);
     if (outage.isPresent()) {
       add(ProblemCode.STORE_UNAVAILABLE, "The store of %s is unavailable")

@@ -34,9 +34,8 @@ final class ReleaseSkewChecks {
       List<ProblemFinding> findings) {
     List<String> oldSites =
         regions.stream()
-            .flatMap(
-                site ->
-                    describeIfAge("region " + site.region(), site.program(), ProgramAge.TOO_OLD))
+            .flatMap(site ->
+                describeIfAge("region " + site.region(), site.program(), ProgramAge.TOO_OLD))
             .toList();
     if (!oldSites.isEmpty()) {
       findings.add(
@@ -44,12 +43,11 @@ final class ReleaseSkewChecks {
     }
     List<FollowingHost> hosts =
         state.all(FollowingHost.class, FollowingHost.KIND).stream()
-            .filter(
-                host ->
-                    new ImageVersions(state, host.nameId(), host.account())
-                        .newestFirst()
-                        .findAny()
-                        .isPresent())
+            .filter(host ->
+                new ImageVersions(state, host.nameId(), host.account())
+                    .newestFirst()
+                    .findAny()
+                    .isPresent())
             .toList();
     hosts.stream()
         .filter(host -> describeIfAge(host, ProgramAge.TOO_OLD).findAny().isPresent())
@@ -60,12 +58,11 @@ final class ReleaseSkewChecks {
         Stream.concat(
                 agents.stream()
                     .filter(AgentJson::alive)
-                    .flatMap(
-                        agent ->
-                            describeIfAge(
-                                "region " + agent.region(),
-                                Optional.of(agent.program()),
-                                ProgramAge.NEWER)),
+                    .flatMap(agent ->
+                        describeIfAge(
+                            "region " + agent.region(),
+                            Optional.of(agent.program()),
+                            ProgramAge.NEWER)),
                 hosts.stream().flatMap(host -> describeIfAge(host, ProgramAge.NEWER)))
             .distinct()
             .toList();
@@ -86,14 +83,11 @@ final class ReleaseSkewChecks {
     return tooOld(account + "/hosts", "host", names)
         .remedy(Remedy.of("to see the hosts", "image list", HostChecks.imageOf(hosts.get(0))))
         .ownedBy(account, Optional.empty())
-        .shownTo(
-            caller ->
-                caller.account().equals(account)
-                    && hosts.stream()
-                        .allMatch(
-                            host ->
-                                caller.covers(host.nameId())
-                                    && caller.covers(host.report().region())));
+        .shownTo(caller ->
+            caller.account().equals(account)
+                && hosts.stream()
+                    .allMatch(host ->
+                        caller.covers(host.nameId()) && caller.covers(host.report().region())));
   }
 
   private static ProblemFinding tooOld(String subject, String kind, List<String> machines) {

@@ -75,10 +75,9 @@ record ReplicationRuleChecks(
         .filter(rule -> rule.covers(lost.region()))
         .filter(rule -> RetainedVersions.of(versions, rule).wanted().contains(lost.version()))
         .map(rule -> ImageNameReader.planner(versions, rule, policy, agents, now))
-        .filter(
-            planner ->
-                planner.status(lost.version(), lost.region())
-                    instanceof ReplicationPlanner.ReadyToStart)
+        .filter(planner ->
+            planner.status(lost.version(), lost.region())
+                instanceof ReplicationPlanner.ReadyToStart)
         .isPresent();
   }
 
@@ -116,13 +115,12 @@ record ReplicationRuleChecks(
                 waitEnds.size() == blockedRegions.size()
                     ? waitEnds.stream().max(Comparator.naturalOrder())
                     : Optional.empty())
-            .textUnderCause(
-                cause ->
-                    switch (cause.code) {
-                      case NO_AGENT -> Optional.of(version + " waits for it");
-                      case HEAD_OFFICE_CUT_OFF -> Optional.of(version + " waits for them");
-                      default -> Optional.empty();
-                    })
+            .textUnderCause(cause ->
+                switch (cause.code) {
+                  case NO_AGENT -> Optional.of(version + " waits for it");
+                  case HEAD_OFFICE_CUT_OFF -> Optional.of(version + " waits for them");
+                  default -> Optional.empty();
+                })
             .remedy(Remedy.of("to release it now", "image release", version, "--force"));
     blockedRegions
         .keySet()
@@ -142,12 +140,11 @@ record ReplicationRuleChecks(
     boolean hasNoOtherSource = sources.size() == 1 || planner.sources(version).isEmpty();
     return anyOf(
             route(region)
-                .map(
-                    hop ->
-                        RootCauseAnalysis.outageOf(hop)
-                            .or(
-                                RootCauseAnalysis.in(
-                                    hop, ProblemCode.SITE_CANNOT_WRITE, ProblemCode.LINK_CLOSED))))
+                .map(hop ->
+                    RootCauseAnalysis.outageOf(hop)
+                        .or(
+                            RootCauseAnalysis.in(
+                                hop, ProblemCode.SITE_CANNOT_WRITE, ProblemCode.LINK_CLOSED))))
         .or(
             hasNoOtherSource
                 ? anyOf(sources.stream().map(RootCauseAnalysis::outageOf))
@@ -179,10 +176,9 @@ record ReplicationRuleChecks(
           regionImage.isEmpty()
               ? anyOf(
                   route(region)
-                      .map(
-                          hop ->
-                              RootCauseAnalysis.in(
-                                  hop, ProblemCode.KEY_RING_MISSING, ProblemCode.STORE_UNKNOWN)))
+                      .map(hop ->
+                          RootCauseAnalysis.in(
+                              hop, ProblemCode.KEY_RING_MISSING, ProblemCode.STORE_UNKNOWN)))
               : RootCauseAnalysis.in(region, ProblemCode.KEY_RING_MISSING)
                   .or(
                       lacksKey
@@ -230,10 +226,9 @@ record ReplicationRuleChecks(
         .ownedBy(nameId.account(), Optional.of(nameId.name()))
         // Callers who may push see this problem for any region, because they wait for the release.
         // Read-only callers see it only if their scope covers the affected regions.
-        .shownTo(
-            caller ->
-                caller.account().equals(nameId.account())
-                    && caller.covers(nameId)
-                    && (caller.mayChange() || stuck.keySet().stream().allMatch(caller::covers)));
+        .shownTo(caller ->
+            caller.account().equals(nameId.account())
+                && caller.covers(nameId)
+                && (caller.mayChange() || stuck.keySet().stream().allMatch(caller::covers)));
   }
 }

@@ -21,15 +21,13 @@ final class SignatureChecks {
     ImageNameId id = versions.id();
     return checkUnreleased(versions)
         .or(() -> checkLatest(versions))
-        .map(
-            finding ->
-                finding
-                    .ownedBy(id.account(), Optional.of(id.name()))
-                    .shownTo(
-                        caller ->
-                            caller.account().equals(id.account())
-                                && caller.covers(id)
-                                && caller.mayChange()));
+        .map(finding ->
+            finding
+                .ownedBy(id.account(), Optional.of(id.name()))
+                .shownTo(caller ->
+                    caller.account().equals(id.account())
+                        && caller.covers(id)
+                        && caller.mayChange()));
   }
 
   /**
@@ -98,15 +96,14 @@ final class SignatureChecks {
     return versions
         .latest()
         .filter(versions::lacksSignature)
-        .map(
-            version ->
-                new ProblemFinding(
-                        ProblemCode.VERSION_UNSIGNED, versions.id(), version.id() + " is unsigned")
-                    .detail(
-                        "%s is the latest version, but no key of its rule has signed it. Hosts that trust only these keys refuse it."
-                            .formatted(version.id()))
-                    .warning()
-                    .remedy(signRemedy("to sign it", version)));
+        .map(version ->
+            new ProblemFinding(
+                    ProblemCode.VERSION_UNSIGNED, versions.id(), version.id() + " is unsigned")
+                .detail(
+                    "%s is the latest version, but no key of its rule has signed it. Hosts that trust only these keys refuse it."
+                        .formatted(version.id()))
+                .warning()
+                .remedy(signRemedy("to sign it", version)));
   }
 
   private static Remedy signRemedy(String purpose, Version version) {

@@ -16,11 +16,10 @@ import java.util.Optional;
 record UnreleasedNameChecks(ClusterState state) {
   void check(List<ProblemFinding> findings) {
     state.all(Version.class, Version.KIND).stream()
-        .filter(
-            version ->
-                version.has(Status.WITHDRAWN)
-                    || version.needsApproval()
-                    || (version.recovery().isPresent() && !version.has(Status.RELEASED)))
+        .filter(version ->
+            version.has(Status.WITHDRAWN)
+                || version.needsApproval()
+                || (version.recovery().isPresent() && !version.has(Status.RELEASED)))
         .map(version -> version.id().nameId())
         .distinct()
         .flatMap(name -> check(new ImageVersions(state, name)).stream())
@@ -42,10 +41,8 @@ record UnreleasedNameChecks(ClusterState state) {
         waiting.isPresent()
             && versions
                 .rule()
-                .filter(
-                    rule ->
-                        (rule.manual() && waiting.get().isTrusted())
-                            || !waiting.get().needsApproval())
+                .filter(rule ->
+                    (rule.manual() && waiting.get().isTrusted()) || !waiting.get().needsApproval())
                 .isPresent();
     if (unreleased.isEmpty() || (hasLatest && (waiting.isEmpty() || isUpToRule))) {
       return Optional.empty();

@@ -77,7 +77,7 @@ public record WebhookFailure(String summary, Optional<String> quotation) {
 
   private static String tlsFailure() {
     try {
-      var unused = SystemTrustStore.ofProcess().authorities();
+      var _ = SystemTrustStore.ofProcess().authorities();
       return "TLS failed";
     } catch (IOException e) {
       return "TLS failed: the head office trusts no authority";

@@ -89,7 +89,7 @@ public final class WebhookNotifier {
       } else {
         SaveWebhook save = new SaveWebhook(webhook, List.copyOf(finishedEvents));
         unsaved.put(id, save);
-        var unused =
+        var _ =
             commands.send(Account.FIRST_ADMINISTRATOR, new TraceParentFactory().newTrace(), save);
       }
     }
@@ -117,13 +117,12 @@ public final class WebhookNotifier {
     problems.stream()
         .flatMap(problem -> problem.consequences().stream())
         .map(consequence -> consequence.code() + " " + consequence.subject())
-        .forEach(
-            key ->
-                occurrences.merge(
-                    key,
-                    new ProblemOccurrence(monotonicNow, monotonicNow, false),
-                    (previous, any) ->
-                        new ProblemOccurrence(monotonicNow, monotonicNow, previous.flaps())));
+        .forEach(key ->
+            occurrences.merge(
+                key,
+                new ProblemOccurrence(monotonicNow, monotonicNow, false),
+                (previous, any) ->
+                    new ProblemOccurrence(monotonicNow, monotonicNow, previous.flaps())));
     occurrences
         .values()
         .removeIf(previous -> previous.lastSeen().plus(FLAPPING_WINDOW).isBefore(monotonicNow));

@@ -66,6 +66,6 @@ public final class EtaEstimator {
 
   /** Returns how many seconds the remaining bytes take; empty if the rate is unknown. */
   public Optional<Long> secondsFor(long bytes) {
-    return bytesPerSecond().map(rate -> (bytes + rate - 1) / rate);
+    return bytesPerSecond().map(rate -> Math.ceilDiv(bytes, rate));
   }
 }

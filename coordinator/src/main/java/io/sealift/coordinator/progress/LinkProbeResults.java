@@ -68,20 +68,18 @@ public final class LinkProbeResults {
    */
   public Optional<String> whyClosed(RegionId source, RegionId target, Instant now) {
     return between(source, target, now)
-        .flatMap(
-            probe ->
-                probe
-                    .problem()
-                    .map(
-                        problem ->
-                            "%s cannot reach %s %s (%s)"
-                                .formatted(
-                                    target,
-                                    source,
-                                    hasTunnel(source) && hasTunnel(target)
-                                        ? "through the head office's port"
-                                        : "at " + probe.address(),
-                                    problem.attributedTo(target))));
+        .flatMap(probe ->
+            probe
+                .problem()
+                .map(problem ->
+                    "%s cannot reach %s %s (%s)"
+                        .formatted(
+                            target,
+                            source,
+                            hasTunnel(source) && hasTunnel(target)
+                                ? "through the head office's port"
+                                : "at " + probe.address(),
+                            problem.attributedTo(target))));
   }
 
   /**

@@ -118,12 +118,8 @@ public final class LiveAgents extends AgentRegistry {
     Optional<Endpoint> heldAt =
         find(name)
             .filter(registration -> isTaken && registration.at().isAfter(previousClaim.heartbeat))
-            .map(
-                registration ->
-                    registration
-                        .agent()
-                        .ownEndpoint()
-                        .orElse(registration.agent().controlEndpoint()));
+            .map(registration ->
+                registration.agent().ownEndpoint().orElse(registration.agent().controlEndpoint()));
     if (!isGranted && heldAt.isEmpty()) {
       return Optional.empty();
     }
@@ -141,12 +137,11 @@ public final class LiveAgents extends AgentRegistry {
     List<AgentTask> tasks = state.tasks().publishedSince(Instant.MIN);
     Set<RegionId> withTasks = tasks.stream().map(AgentTask::region).collect(Collectors.toSet());
     return regions().stream()
-        .filter(
-            region ->
-                withTasks.contains(region)
-                    || views.isOverdue(region, now)
-                    || isInDoubt(region, now)
-                    || contacts.needsRollCall(region, now))
+        .filter(region ->
+            withTasks.contains(region)
+                || views.isOverdue(region, now)
+                || isInDoubt(region, now)
+                || contacts.needsRollCall(region, now))
         .filter(region -> recordRollCall(region, now))
         .toList();
   }

@@ -314,17 +314,16 @@ public final class ProgressAggregator {
     Instant cutoff = now.minus(SILENCE_TIMEOUT);
     entries
         .entrySet()
-        .removeIf(
-            mapping -> {
-              Map<AttemptId, AttemptProgress> attempts = mapping.getValue().attempts;
-              Optional<TargetCopy> target = state.target(mapping.getKey());
-              attempts.values().removeIf(progress -> isObsolete(state, target, progress, cutoff));
-              if (target.isPresent() && target.get().state() instanceof TargetState.Available) {
-                retainStatistics(mapping.getKey(), mapping.getValue().statistics());
-                return true;
-              }
-              return target.isEmpty() && attempts.isEmpty();
-            });
+        .removeIf(mapping -> {
+          Map<AttemptId, AttemptProgress> attempts = mapping.getValue().attempts;
+          Optional<TargetCopy> target = state.target(mapping.getKey());
+          attempts.values().removeIf(progress -> isObsolete(state, target, progress, cutoff));
+          if (target.isPresent() && target.get().state() instanceof TargetState.Available) {
+            retainStatistics(mapping.getKey(), mapping.getValue().statistics());
+            return true;
+          }
+          return target.isEmpty() && attempts.isEmpty();
+        });
     attemptsPerRegion.clear();
     entries.forEach(
         (id, entry) -> attemptsPerRegion.merge(id.region(), entry.attempts.size(), Integer::sum));

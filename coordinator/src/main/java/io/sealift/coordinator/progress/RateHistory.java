@@ -39,7 +39,7 @@ final class RateHistory {
    * (inclusive), but at most over the last {@link #MAX_SPREAD_SECONDS} of them.
    */
   void add(long from, long to, long bytes) {
-    long seconds = Math.max(1, Math.min(MAX_SPREAD_SECONDS, to - from));
+    long seconds = Math.clamp(to - from, 1, MAX_SPREAD_SECONDS);
     for (long second = to - seconds + 1; second < to; second++) {
       add(second, bytes / seconds);
     }
@@ -47,7 +47,7 @@ final class RateHistory {
   }
 
   private int stepIndex(long second) {
-    return (int) Math.min(Integer.MAX_VALUE, Math.max(0, (second - startSecond) / stepSeconds));
+    return Math.clamp((second - startSecond) / stepSeconds, 0, Integer.MAX_VALUE);
   }
 
   private void halveResolution() {

@@ -67,7 +67,7 @@ public final class RepeatedHostReports {
       }
       // The bounds keep a jump of the clock from making a host silent.
       long age = Duration.between(lastReportAt.getOrDefault(key, now), now).toSeconds();
-      batches.get(batches.size() - 1).put(key, Math.max(0, Math.min(age, INTERVAL.toSeconds())));
+      batches.getLast().put(key, Math.clamp(age, 0, INTERVAL.toSeconds()));
     }
     return batches;
   }

@@ -103,10 +103,8 @@ public final class SiteContacts {
         now);
     Set<RegionId> nowUnknown =
         state.regions().stream()
-            .filter(
-                id ->
-                    (isCutOff && lastReached.contains(id))
-                        || silentHubOf(state, id, now).isPresent())
+            .filter(id ->
+                (isCutOff && lastReached.contains(id)) || silentHubOf(state, id, now).isPresent())
             .collect(Collectors.toSet());
     unknownSites.stream()
         .filter(id -> !nowUnknown.contains(id))
@@ -169,12 +167,10 @@ public final class SiteContacts {
         .via()
         .filter(hub -> !agents.isAlive(site, now) && isOverdue(hub, now))
         .flatMap(hub -> lastHeartbeat(hub, now))
-        .filter(
-            hub ->
-                lastHeartbeat(site, now)
-                    .filter(
-                        siteHeartbeat -> isWithin(HEARTBEAT_TIMEOUT, siteHeartbeat.at(), hub.at()))
-                    .isPresent())
+        .filter(hub ->
+            lastHeartbeat(site, now)
+                .filter(siteHeartbeat -> isWithin(HEARTBEAT_TIMEOUT, siteHeartbeat.at(), hub.at()))
+                .isPresent())
         .map(Heard::region);
   }
 
@@ -205,19 +201,17 @@ public final class SiteContacts {
     return agents.of(region).stream()
         .filter(registration -> registration.at().isBefore(now) || registration.isAlive(now))
         .max(Comparator.comparing(AgentRegistry.LastRegistration::at))
-        .map(
-            registration ->
-                new Heard(
-                    region,
-                    registration.at(),
-                    registration
-                        .at()
-                        .plus(registration.heartbeatTimeout())
-                        .plus(AgentMessage.RECONNECT_GRACE)))
-        .or(
-            () ->
-                Optional.ofNullable(restored.get(region))
-                    .filter(any -> agents.lastHeard(region).isEmpty()));
+        .map(registration ->
+            new Heard(
+                region,
+                registration.at(),
+                registration
+                    .at()
+                    .plus(registration.heartbeatTimeout())
+                    .plus(AgentMessage.RECONNECT_GRACE)))
+        .or(() ->
+            Optional.ofNullable(restored.get(region))
+                .filter(any -> agents.lastHeard(region).isEmpty()));
   }
 
   private static boolean isWithin(Duration limit, Instant first, Instant second) {

@@ -151,11 +151,10 @@ public final class ViewSyncTracker {
     // Also report a lag if this coordinator is late in computing the views, because the site may
     // then lack recent changes although it has the last computed view.
     return lagBehindDesiredView(region, now)
-        .or(
-            () ->
-                computedAt
-                    .filter(at -> !at.plus(CONFIRMATION_TIMEOUT).isAfter(now))
-                    .map(at -> new SiteLag("the coordinator is still computing its view", at)));
+        .or(() ->
+            computedAt
+                .filter(at -> !at.plus(CONFIRMATION_TIMEOUT).isAfter(now))
+                .map(at -> new SiteLag("the coordinator is still computing its view", at)));
   }
 
   private Optional<SiteLag> lagBehindDesiredView(RegionId region, Instant now) {
@@ -186,10 +185,9 @@ public final class ViewSyncTracker {
     }
     return isAwaited(region, now)
         ? Optional.of("its agents have not confirmed the changes yet")
-        : lacking.map(
-            agent ->
-                "its agent %s has no contact with the head office (a killed agent counts for a day)"
-                    .formatted(agent.agentId()));
+        : lacking.map(agent ->
+            "its agent %s has no contact with the head office (a killed agent counts for a day)"
+                .formatted(agent.agentId()));
   }
 
   /**
@@ -236,15 +234,14 @@ public final class ViewSyncTracker {
         && view.pauseReason().isEmpty()
         && agents.aliveIn(region, now).stream()
             .map(agent -> agentReports.get(agent.agentId()))
-            .anyMatch(
-                report ->
-                    report == null
-                        || view.viewId().isEmpty()
-                        || !report
-                            .view()
-                            .unsavedViewId()
-                            .or(report.view()::viewId)
-                            .equals(view.viewId()));
+            .anyMatch(report ->
+                report == null
+                    || view.viewId().isEmpty()
+                    || !report
+                        .view()
+                        .unsavedViewId()
+                        .or(report.view()::viewId)
+                        .equals(view.viewId()));
   }
 
   boolean isOverdue(RegionId region, Instant now) {
@@ -269,14 +266,13 @@ public final class ViewSyncTracker {
         region,
         servingAgents(region, now).stream()
             .limit(MAX_LISTED_AGENTS)
-            .map(
-                report ->
-                    new SiteAgentJson(
-                        report.controlEndpoint(),
-                        report.publicKey(),
-                        report.others(),
-                        tunnel(report, now).map(name -> true),
-                        tunnel(report, now)))
+            .map(report ->
+                new SiteAgentJson(
+                    report.controlEndpoint(),
+                    report.publicKey(),
+                    report.others(),
+                    tunnel(report, now).map(name -> true),
+                    tunnel(report, now)))
             .toList(),
         behind(region, now).map(SiteLag::reason),
         isAwaited(region, now) || isComputing ? Optional.of(true) : Optional.empty());
@@ -362,12 +358,11 @@ public final class ViewSyncTracker {
   public boolean lacksPosition(RegionId region, JournalPosition position, Instant now) {
     return agents.aliveIn(region, now).stream()
         .filter(agent -> agent.epoch().isPresent())
-        .anyMatch(
-            agent ->
-                agent.epoch().get() != position.journal()
-                    || !agent
-                        .seen()
-                        .map(SignedJournalPosition::position)
-                        .equals(Optional.of(position)));
+        .anyMatch(agent ->
+            agent.epoch().get() != position.journal()
+                || !agent
+                    .seen()
+                    .map(SignedJournalPosition::position)
+                    .equals(Optional.of(position)));
   }
 }

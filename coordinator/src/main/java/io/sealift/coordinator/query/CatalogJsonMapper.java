@@ -108,27 +108,30 @@ public final class CatalogJsonMapper {
     Optional<KeyId> keyId = Optional.empty();
     Optional<ImageId> imageId = operation.image();
     Optional<List<String>> lines = Optional.empty();
-    if (operation.kind() instanceof Operation.KeyChange change) {
-      kind = OperationJson.Kind.valueOf("KEY_" + change.action());
-      keyId = Optional.of(change.keyId());
-
-    } else if (operation.kind() instanceof Operation.Rebuild rebuild) {
-      kind =
-          rebuild.effect() == Operation.Effect.ADD
-              ? OperationJson.Kind.REBUILD
-              : OperationJson.Kind.REBUILD_DRY_RUN;
-      lines = Optional.of(rebuild.tally().lines());
-    } else if (operation.kind() instanceof Operation.StoreReplacement replacement) {
-      kind = OperationJson.Kind.STORE_REPLACEMENT;
-      lines = Optional.of(replacement.lines());
-    } else if (operation.kind() instanceof Operation.KeyRingReplacement replacement) {
-      kind =
-          replacement.effect() == Operation.Effect.ADD
-              ? OperationJson.Kind.KEY_RING_REPLACEMENT
-              : OperationJson.Kind.KEY_RING_REPLACEMENT_DRY_RUN;
-      lines = Optional.of(replacement.lines());
-    } else {
-      kind = OperationJson.Kind.VERIFICATION;
+    switch (operation.kind()) {
+      case Operation.KeyChange change -> {
+        kind = OperationJson.Kind.valueOf("KEY_" + change.action());
+        keyId = Optional.of(change.keyId());
+      }
+      case Operation.Rebuild rebuild -> {
+        kind =
+            rebuild.effect() == Operation.Effect.ADD
+                ? OperationJson.Kind.REBUILD
+                : OperationJson.Kind.REBUILD_DRY_RUN;
+        lines = Optional.of(rebuild.tally().lines());
+      }
+      case Operation.StoreReplacement replacement -> {
+        kind = OperationJson.Kind.STORE_REPLACEMENT;
+        lines = Optional.of(replacement.lines());
+      }
+      case Operation.KeyRingReplacement replacement -> {
+        kind =
+            replacement.effect() == Operation.Effect.ADD
+                ? OperationJson.Kind.KEY_RING_REPLACEMENT
+                : OperationJson.Kind.KEY_RING_REPLACEMENT_DRY_RUN;
+        lines = Optional.of(replacement.lines());
+      }
+      default -> kind = OperationJson.Kind.VERIFICATION;
     }
     return new OperationJson(
         operation.operationId(),
@@ -162,14 +165,13 @@ public final class CatalogJsonMapper {
     }
     return Stream.concat(
             Share.under(versions.state(), Share.Subject.of(versions.id())).stream()
-                .map(
-                    share ->
-                        new ShareJson(
-                            share.account(),
-                            share.subject().number(),
-                            Optional.empty(),
-                            Optional.empty(),
-                            share.since())),
+                .map(share ->
+                    new ShareJson(
+                        share.account(),
+                        share.subject().number(),
+                        Optional.empty(),
+                        Optional.empty(),
+                        share.since())),
             versions
                 .newestFirst()
                 .takeWhile(any -> versions.state().shares().hasSingleImages())
@@ -180,14 +182,13 @@ public final class CatalogJsonMapper {
 
   private static Stream<ShareJson> sharesOfImage(ClusterState state, Image image) {
     return state.shares().withSubject(Share.Subject.of(image.imageId())).stream()
-        .map(
-            share ->
-                new ShareJson(
-                    share.account(),
-                    Optional.of(image.version().number()),
-                    Optional.of(image.imageId()),
-                    Optional.of(image.region()),
-                    share.since()));
+        .map(share ->
+            new ShareJson(
+                share.account(),
+                Optional.of(image.version().number()),
+                Optional.of(image.imageId()),
+                Optional.of(image.region()),
+                share.since()));
   }
 
   /**
@@ -199,14 +200,13 @@ public final class CatalogJsonMapper {
       Stream<PublisherSignature> signatures, Optional<ReplicationRule> rule) {
     List<SignatureJson> converted =
         signatures
-            .map(
-                signature ->
-                    new SignatureJson(
-                        signature.signer(),
-                        rule.flatMap(replicationRule -> replicationRule.signerOf(signature))
-                            .flatMap(PublisherKey::name),
-                        signature.text(),
-                        signature.armored()))
+            .map(signature ->
+                new SignatureJson(
+                    signature.signer(),
+                    rule.flatMap(replicationRule -> replicationRule.signerOf(signature))
+                        .flatMap(PublisherKey::name),
+                    signature.text(),
+                    signature.armored()))
             .toList();
     return converted.isEmpty() ? Optional.empty() : Optional.of(converted);
   }

@@ -66,11 +66,8 @@ public record CatalogReader(ProgressAggregator progress, LiveAgents agents) {
             (state, listed) ->
                 state
                     .image(listed.imageId())
-                    .filter(
-                        image ->
-                            scope
-                                .map(accessScope -> accessScope.covers(account, image))
-                                .orElse(true))
+                    .filter(image ->
+                        scope.map(accessScope -> accessScope.covers(account, image)).orElse(true))
                     .flatMap(image -> image(state, account, image.imageId(), now)),
             image -> 1);
   }
@@ -214,12 +211,11 @@ public record CatalogReader(ProgressAggregator progress, LiveAgents agents) {
             : Optional.empty(),
         CatalogJsonMapper.signatures(
             version.signatures().stream()
-                .filter(
-                    signature ->
-                        image
-                            .build(state)
-                            .filter(build -> signature.matches(version.id().statement(build)))
-                            .isPresent()),
+                .filter(signature ->
+                    image
+                        .build(state)
+                        .filter(build -> signature.matches(version.id().statement(build)))
+                        .isPresent()),
             isOwn ? ImageNameRecord.of(state, version.id().nameId()).rule() : Optional.empty()));
   }
 
@@ -284,12 +280,11 @@ public record CatalogReader(ProgressAggregator progress, LiveAgents agents) {
   private static Optional<ImageJson.ImageDisk> disk(ClusterState state, SnapshotId id) {
     return state
         .snapshot(id)
-        .map(
-            snapshot ->
-                new ImageJson.ImageDisk(
-                    id,
-                    snapshot.geometry().sizeBytes(),
-                    state.segments().storedBytes(id),
-                    snapshot.digest()));
+        .map(snapshot ->
+            new ImageJson.ImageDisk(
+                id,
+                snapshot.geometry().sizeBytes(),
+                state.segments().storedBytes(id),
+                snapshot.digest()));
   }
 }

@@ -50,17 +50,14 @@ public final class CopyEstimator {
       boolean usesBase) {
     List<TargetCopy> finishedCopies =
         Arrays.stream(JobState.values())
-            .flatMap(
-                jobState ->
-                    state.jobs().newest(account, List.of(jobState)).stream()
-                        .limit(MAX_SEARCHED_JOBS))
+            .flatMap(jobState ->
+                state.jobs().newest(account, List.of(jobState)).stream().limit(MAX_SEARCHED_JOBS))
             .filter(job -> job.targets().contains(region))
             .flatMap(job -> state.target(new TargetId(job.jobId(), region)).stream())
             .filter(target -> !target.imported() && target.bytesTotal() > 0)
-            .filter(
-                target ->
-                    target.state() instanceof TargetState.Available
-                        && target.state().since().isAfter(target.createdAt()))
+            .filter(target ->
+                target.state() instanceof TargetState.Available
+                    && target.state().since().isAfter(target.createdAt()))
             .sorted(Comparator.comparing((TargetCopy target) -> target.state().since()).reversed())
             .toList();
     List<TargetCopy> sameSourceCopies =
@@ -132,11 +129,9 @@ public final class CopyEstimator {
   /** Returns the highest speed among the copies, in bytes per millisecond; 0 for an empty list. */
   private static double fastest(List<TargetCopy> copies, ToLongFunction<TargetCopy> bytes) {
     return copies.stream()
-        .mapToDouble(
-            copy ->
-                (double) bytes.applyAsLong(copy)
-                    / Math.max(
-                        1, Duration.between(copy.createdAt(), copy.state().since()).toMillis()))
+        .mapToDouble(copy ->
+            (double) bytes.applyAsLong(copy)
+                / Math.max(1, Duration.between(copy.createdAt(), copy.state().since()).toMillis()))
         .max()
         .orElse(0);
   }

@@ -29,10 +29,9 @@ public record DisabledAccessKeyReader(ClusterState state, AccessKeyRecords recor
       ClusterState state, String account, String accessKeyId) {
     return state
         .account(account)
-        .map(
-            owner ->
-                new DisabledAccessKeyReader(
-                    state, new AccessKeyRecords(state, owner.accountId(), accessKeyId)));
+        .map(owner ->
+            new DisabledAccessKeyReader(
+                state, new AccessKeyRecords(state, owner.accountId(), accessKeyId)));
   }
 
   /** Returns the records that will no longer count. Call it before the key is disabled. */
@@ -61,16 +60,15 @@ public record DisabledAccessKeyReader(ClusterState state, AccessKeyRecords recor
         .versions()
         .filter(version -> !version.has(Version.Status.WITHDRAWN))
         .map(Version::id)
-        .map(
-            id -> {
-              ImageVersions versions = new ImageVersions(state, id.nameId());
-              VersionId original =
-                  duplicates.computeIfAbsent(id.nameId(), name -> versions.duplicates()).get(id);
-              return new ImportedVersion(
-                  id.toString(),
-                  versions.createdAt(id),
-                  Optional.ofNullable(original).map(VersionId::toString));
-            })
+        .map(id -> {
+          ImageVersions versions = new ImageVersions(state, id.nameId());
+          VersionId original =
+              duplicates.computeIfAbsent(id.nameId(), name -> versions.duplicates()).get(id);
+          return new ImportedVersion(
+              id.toString(),
+              versions.createdAt(id),
+              Optional.ofNullable(original).map(VersionId::toString));
+        })
         .toList();
   }
 
@@ -89,10 +87,9 @@ public record DisabledAccessKeyReader(ClusterState state, AccessKeyRecords recor
     return records
         .jobs()
         .filter(job -> job.kind() != JobKind.IMPORT)
-        .filter(
-            job ->
-                state.targets(job).stream()
-                    .anyMatch(target -> target.state() instanceof TargetState.Available))
+        .filter(job ->
+            state.targets(job).stream()
+                .anyMatch(target -> target.state() instanceof TargetState.Available))
         .map(CopyJob::jobId)
         .toList();
   }

@@ -47,10 +47,9 @@ public final class HostVersionStatusResolver {
     boolean hasNewestAvailable =
         hostVersion
                 .flatMap(versions::find)
-                .filter(
-                    version ->
-                        versions.isOfferedIn(version, host.report().region())
-                            || version.number() > takenBackUpTo(state, host))
+                .filter(version ->
+                    versions.isOfferedIn(version, host.report().region())
+                        || version.number() > takenBackUpTo(state, host))
                 .isPresent()
             && versions
                     .latestIn(host.report().region())
@@ -67,13 +66,12 @@ public final class HostVersionStatusResolver {
   public static boolean hasWithdrawn(ClusterState state, FollowingHost host) {
     return host.report()
         .version()
-        .filter(
-            number ->
-                ImageNameRecord.of(state, host.nameId()).hasWithdrawn(number)
-                    || new ImageVersions(state, host.nameId())
-                        .find(number)
-                        .filter(version -> version.has(Version.Status.WITHDRAWN))
-                        .isPresent())
+        .filter(number ->
+            ImageNameRecord.of(state, host.nameId()).hasWithdrawn(number)
+                || new ImageVersions(state, host.nameId())
+                    .find(number)
+                    .filter(version -> version.has(Version.Status.WITHDRAWN))
+                    .isPresent())
         .isPresent();
   }
 

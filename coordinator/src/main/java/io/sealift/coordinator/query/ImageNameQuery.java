@@ -80,23 +80,19 @@ public record ImageNameQuery(
     return nameIds.stream()
         .filter(id -> name.isEmpty() || name.get().equals(id.name()))
         .filter(id -> scope.isEmpty() || scope.get().shows(new ImageVersions(state, id, account)))
-        .filter(
-            id ->
-                search.isEmpty()
-                    || matchesSearch(
-                        new ImageVersions(state, id, viewer(account, id)), search.get()))
+        .filter(id ->
+            search.isEmpty()
+                || matchesSearch(new ImageVersions(state, id, viewer(account, id)), search.get()))
         .toList();
   }
 
   private static List<ImageNameId> shared(ClusterState state, AccountId account) {
     return state.images().regions().stream()
-        .flatMap(
-            region ->
-                state
-                    .images()
-                    .seenBy(
-                        account, region, Set.of(Relation.SHARED), EnumSet.allOf(ImageStatus.class))
-                    .stream())
+        .flatMap(region ->
+            state
+                .images()
+                .seenBy(account, region, Set.of(Relation.SHARED), EnumSet.allOf(ImageStatus.class))
+                .stream())
         .map(image -> image.version().nameId())
         .distinct()
         .sorted(Comparator.comparing(ImageNameId::name).thenComparing(ImageNameId::account))
@@ -106,14 +102,12 @@ public record ImageNameQuery(
   private static boolean matchesSearch(ImageVersions versions, TextSearch search) {
     return versions
         .newestFirst()
-        .anyMatch(
-            version ->
-                version.label().filter(search::matches).isPresent()
-                    || versions
-                        .images(version.id())
-                        .anyMatch(
-                            image ->
-                                ImageQuery.matchesSearch(
-                                    versions.state(), image.seenBy(versions.viewer()), search)));
+        .anyMatch(version ->
+            version.label().filter(search::matches).isPresent()
+                || versions
+                    .images(version.id())
+                    .anyMatch(image ->
+                        ImageQuery.matchesSearch(
+                            versions.state(), image.seenBy(versions.viewer()), search)));
   }
 }

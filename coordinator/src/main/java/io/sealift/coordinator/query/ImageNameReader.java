@@ -78,11 +78,8 @@ public record ImageNameReader(CatalogReader catalog, JobReader jobs, CatalogPoli
                       : json(versions, rule, query.versions().orElse(Integer.MAX_VALUE), now);
               return Optional.of(nameJson)
                   .filter(unfiltered -> unfiltered.versionCount() > 0)
-                  .map(
-                      unfiltered ->
-                          scopeFilter
-                              .map(filter -> filter.restrict(unfiltered))
-                              .orElse(unfiltered));
+                  .map(unfiltered ->
+                      scopeFilter.map(filter -> filter.restrict(unfiltered)).orElse(unfiltered));
             },
             name ->
                 name.versionCount()
@@ -110,11 +107,10 @@ public record ImageNameReader(CatalogReader catalog, JobReader jobs, CatalogPoli
       List<HostReportApi.FollowerJson> hosts,
       Instant now) {
     Optional<RuleEvaluation> evaluation =
-        rule.map(
-            replicationRule ->
-                new RuleEvaluation(
-                    planner(versions, replicationRule, policy, catalog.agents(), now),
-                    RetainedVersions.of(versions, replicationRule)));
+        rule.map(replicationRule ->
+            new RuleEvaluation(
+                planner(versions, replicationRule, policy, catalog.agents(), now),
+                RetainedVersions.of(versions, replicationRule)));
     Optional<Version> latest = versions.latest();
     return new NameJson(
         versions.id().name(),
@@ -126,10 +122,9 @@ public record ImageNameReader(CatalogReader catalog, JobReader jobs, CatalogPoli
         CatalogJsonMapper.shares(versions),
         shownVersions
             .distinct()
-            .sorted(Comparator.comparing(Version::number).reversed())
-            .map(
-                version ->
-                    json(versions, evaluation, version, latest.equals(Optional.of(version)), now))
+            .sorted(Comparator.comparingInt(Version::number).reversed())
+            .map(version ->
+                json(versions, evaluation, version, latest.equals(Optional.of(version)), now))
             .toList(),
         hosts.isEmpty() ? Optional.empty() : Optional.of(hosts));
   }
@@ -137,17 +132,16 @@ public record ImageNameReader(CatalogReader catalog, JobReader jobs, CatalogPoli
   private List<HostReportApi.FollowerJson> hosts(ImageVersions versions) {
     ClusterState state = versions.state();
     return FollowingHost.of(state, versions.viewer(), versions.id()).stream()
-        .map(
-            host ->
-                new HostReportApi.FollowerJson(
-                    host.report().region(),
-                    host.report().host(),
-                    host.report().entry(),
-                    OpenEnum.of(HostVersionStatusResolver.of(state, host)),
-                    host.report().version(),
-                    host.report().quotedError(),
-                    catalog.agents().hosts().reportedAt(state, host),
-                    host.report().program().map(ProgramJson::of)))
+        .map(host ->
+            new HostReportApi.FollowerJson(
+                host.report().region(),
+                host.report().host(),
+                host.report().entry(),
+                OpenEnum.of(HostVersionStatusResolver.of(state, host)),
+                host.report().version(),
+                host.report().quotedError(),
+                catalog.agents().hosts().reportedAt(state, host),
+                host.report().program().map(ProgramJson::of)))
         .toList();
   }
 
@@ -186,10 +180,9 @@ public record ImageNameReader(CatalogReader catalog, JobReader jobs, CatalogPoli
             .orElse(now);
     Optional<Instant> deleteAt =
         evaluation
-            .filter(
-                evaluated ->
-                    evaluated.retained().isExpired(id)
-                        && !UnconfirmedImageName.isHeld(versions.state(), versions.id()))
+            .filter(evaluated ->
+                evaluated.retained().isExpired(id)
+                    && !UnconfirmedImageName.isHeld(versions.state(), versions.id()))
             .map(evaluated -> expiredAt.plusSeconds(evaluated.planner().rule().graceSeconds()));
     Set<RegionId> regions = new TreeSet<>(wantingRegions);
     images.forEach(image -> regions.add(image.region()));
@@ -197,14 +190,13 @@ public record ImageNameReader(CatalogReader catalog, JobReader jobs, CatalogPoli
     for (RegionId region : regions) {
       Optional<Image> image = versions.in(id, region);
       Optional<Blocked> reason =
-          evaluation.flatMap(
-              evaluated ->
-                  wantingRegions.contains(region)
-                      ? waitingReason(evaluated.planner(), id, region, now)
-                      : image
-                          .filter(regionImage -> !regionImage.isBeingCreated())
-                          .flatMap(regionImage -> retentionNote(evaluated.retained(), regionImage))
-                          .map(text -> new Blocked(text, false)));
+          evaluation.flatMap(evaluated ->
+              wantingRegions.contains(region)
+                  ? waitingReason(evaluated.planner(), id, region, now)
+                  : image
+                      .filter(regionImage -> !regionImage.isBeingCreated())
+                      .flatMap(regionImage -> retentionNote(evaluated.retained(), regionImage))
+                      .map(text -> new Blocked(text, false)));
       copies.add(
           image
               .map(regionImage -> copy(versions, regionImage, reason, now))
@@ -235,10 +227,9 @@ public record ImageNameReader(CatalogReader catalog, JobReader jobs, CatalogPoli
         copies,
         CatalogJsonMapper.signatures(
             versions.signatures(version), evaluation.map(evaluated -> evaluated.planner().rule())),
-        evaluation.flatMap(
-            evaluated ->
-                ReplicationRuleJsonMapper.approval(
-                    versions, evaluated.planner().rule(), version, now)));
+        evaluation.flatMap(evaluated ->
+            ReplicationRuleJsonMapper.approval(
+                versions, evaluated.planner().rule(), version, now)));
   }
 
   /** Returns a note for users: why an old image is kept, or that only this copy has expired. */
@@ -253,11 +244,10 @@ public record ImageNameReader(CatalogReader catalog, JobReader jobs, CatalogPoli
     }
     return RetainedVersions.protectionReason(versions, image)
         .map(text -> "not deleted: " + text)
-        .or(
-            () ->
-                retained.isExpired(image.version())
-                    ? Optional.empty()
-                    : Optional.of("expired there, and is deleted after the grace period"));
+        .or(() ->
+            retained.isExpired(image.version())
+                ? Optional.empty()
+                : Optional.of("expired there, and is deleted after the grace period"));
   }
 
   private static VersionCopy missing(Version version, RegionId region, Optional<Blocked> reason) {

@@ -20,21 +20,19 @@ public record JobLookup(
     Instant now = clock.instant();
     return replica
         .read(state -> jobs.job(state, account, id, now))
-        .or(
-            () ->
-                archive
-                    .find(CopyJob.KIND, account, id)
-                    .flatMap(archived -> json(archived, account, now)));
+        .or(() ->
+            archive
+                .find(CopyJob.KIND, account, id)
+                .flatMap(archived -> json(archived, account, now)));
   }
 
   public Optional<TimelineJson> timeline(AccountId account, CopyJobId id) {
     return replica
         .read(state -> jobs.timeline(state, account, id))
-        .or(
-            () ->
-                archive
-                    .find(CopyJob.KIND, account, id)
-                    .flatMap(archived -> jobs.timeline(archived.asState(), account, id)));
+        .or(() ->
+            archive
+                .find(CopyJob.KIND, account, id)
+                .flatMap(archived -> jobs.timeline(archived.asState(), account, id)));
   }
 
   /**
@@ -59,10 +57,9 @@ public record JobLookup(
         ? archive.truncationNotice(account)
         : query
             .name()
-            .map(
-                name ->
-                    "archived jobs are left out; a rule's successful copies are archived after a"
-                        + " day");
+            .map(name ->
+                "archived jobs are left out; a rule's successful copies are archived after a"
+                    + " day");
   }
 
   private Optional<JobJson> json(ArchivedJobOrOperation archived, AccountId account, Instant now) {

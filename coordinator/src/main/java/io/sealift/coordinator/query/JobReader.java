@@ -133,9 +133,8 @@ public final class JobReader {
 
   private static boolean isRestartable(ClusterState state, CopyJob job) {
     return job.imageVersion()
-            .filter(
-                version ->
-                    ReplicationRetryPolicy.awaitsManualRetry(state, version, job.targets().get(0)))
+            .filter(version ->
+                ReplicationRetryPolicy.awaitsManualRetry(state, version, job.targets().get(0)))
             .isPresent()
         && ReplicationRetryPolicy.isRequiredByRule(state, job);
   }
@@ -238,10 +237,9 @@ public final class JobReader {
   private Optional<FailureJson> waitingReason(ClusterState state, TargetCopy target, Instant now) {
     return new WaitingReasons(state, agents, progress, now)
         .of(target)
-        .filter(
-            reason ->
-                !isRetrying(state, target, FailureCode.valueOf(reason.code().text()))
-                    || progress.of(state, target, now).bytesPerSecond().isEmpty());
+        .filter(reason ->
+            !isRetrying(state, target, FailureCode.valueOf(reason.code().text()))
+                || progress.of(state, target, now).bytesPerSecond().isEmpty());
   }
 
   /**
@@ -263,13 +261,12 @@ public final class JobReader {
   Optional<String> problem(ClusterState state, TargetId id, Instant now) {
     return state
         .target(id)
-        .flatMap(
-            target ->
-                target.state() instanceof TargetState.Paused
-                    ? Optional.of("paused")
-                    : failure(state, target)
-                        .or(() -> waitingReason(state, target, now))
-                        .map(FailureJson::message));
+        .flatMap(target ->
+            target.state() instanceof TargetState.Paused
+                ? Optional.of("paused")
+                : failure(state, target)
+                    .or(() -> waitingReason(state, target, now))
+                    .map(FailureJson::message));
   }
 
   private static Optional<Long> transferred(ClusterState state, TargetCopy target) {
@@ -285,13 +282,12 @@ public final class JobReader {
     List<TargetDisk> disks = new ArrayList<>();
     progress
         .diskBytes(state, target)
-        .forEach(
-            (id, bytesDone) ->
-                state
-                    .snapshot(id)
-                    .map(snapshot -> bytesTotal(state, snapshot))
-                    .ifPresent(
-                        total -> disks.add(new TargetDisk(id, total, Math.min(total, bytesDone)))));
+        .forEach((id, bytesDone) ->
+            state
+                .snapshot(id)
+                .map(snapshot -> bytesTotal(state, snapshot))
+                .ifPresent(
+                    total -> disks.add(new TargetDisk(id, total, Math.min(total, bytesDone)))));
     return List.copyOf(disks);
   }
 
@@ -307,11 +303,9 @@ public final class JobReader {
 
   public Optional<TimelineJson> timeline(ClusterState state, AccountId account, CopyJobId id) {
     return find(state, account, id)
-        .map(
-            job ->
-                new TimelineJson(
-                    id,
-                    state.targets(job).stream().map(target -> timeline(state, target)).toList()));
+        .map(job ->
+            new TimelineJson(
+                id, state.targets(job).stream().map(target -> timeline(state, target)).toList()));
   }
 
   private TimelineJson.TargetTimeline timeline(ClusterState state, TargetCopy target) {

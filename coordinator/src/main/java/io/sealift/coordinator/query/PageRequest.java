@@ -66,12 +66,11 @@ public record PageRequest(Optional<Integer> offset, Optional<Integer> limit) {
           return missingItems;
         };
     int total =
-        reader.read(
-            state -> {
-              Slice<S> page = of(select.apply(state), item -> item);
-              remaining.addAll(page.items());
-              return page.total() - convertBatch.apply(state);
-            });
+        reader.read(state -> {
+          Slice<S> page = of(select.apply(state), item -> item);
+          remaining.addAll(page.items());
+          return page.total() - convertBatch.apply(state);
+        });
     while (!remaining.isEmpty()) {
       total -= reader.read(convertBatch);
     }

@@ -66,11 +66,10 @@ public final class RegionJsonMapper {
         .map(AgentRegistered::program)
         .reduce((left, right) -> left.version().isNewerThan(right.version()) ? right : left)
         .or(() -> RegionAbsence.of(state, region).flatMap(RegionAbsence::program))
-        .or(
-            () ->
-                agents.of(region).stream()
-                    .max(Comparator.comparing(AgentRegistry.LastRegistration::at))
-                    .map(registration -> registration.agent().program()))
+        .or(() ->
+            agents.of(region).stream()
+                .max(Comparator.comparing(AgentRegistry.LastRegistration::at))
+                .map(registration -> registration.agent().program()))
         .map(ProgramJson::of);
   }
 
@@ -79,18 +78,17 @@ public final class RegionJsonMapper {
     return agents.stream()
         .findFirst()
         .map(AgentRegistered::storeStatus)
-        .map(
-            status ->
-                new StoreJson(
-                    OpenEnum.of(status.kind()),
-                    withLocation
-                        ? Optional.of(UntrustedText.value(status.location()))
-                        : Optional.empty(),
-                    status
-                        .singleAgentReason()
-                        .map(reason -> reason.attributedTo(agents.get(0).region())),
-                    firstProblem(agents, agent -> agent.storeStatus().problem()),
-                    writeProblem(agents).map(WriteProblem::describe)));
+        .map(status ->
+            new StoreJson(
+                OpenEnum.of(status.kind()),
+                withLocation
+                    ? Optional.of(UntrustedText.value(status.location()))
+                    : Optional.empty(),
+                status
+                    .singleAgentReason()
+                    .map(reason -> reason.attributedTo(agents.get(0).region())),
+                firstProblem(agents, agent -> agent.storeStatus().problem()),
+                writeProblem(agents).map(WriteProblem::describe)));
   }
 
   /**
@@ -111,24 +109,22 @@ public final class RegionJsonMapper {
       ClusterState state, List<AgentRegistered> agents, Predicate<AccountId> accountFilter) {
     return agents.stream()
         .min(Comparator.comparing(agent -> agent.keyProtection().kind()))
-        .map(
-            weakest -> {
-              KeyProtection.Kind kind = weakest.keyProtection().kind();
-              Predicate<AccountId> owners =
-                  accountFilter.and(account -> kind == KeyProtection.Kind.VAULT);
-              VaultProtectionIndex index = state.protection();
-              return new KeyProtectionJson(
-                  OpenEnum.of(kind),
-                  firstProblem(agents, agent -> agent.keyProtection().problem()),
-                  index.unprotectedImages(weakest.region(), owners),
-                  index.unprotectedSnapshots(weakest.region(), owners),
-                  index.unprotectedExamples(weakest.region(), owners, MAX_EXAMPLES).stream()
-                      .map(
-                          image ->
-                              new UnprotectedImage(
-                                  image.imageId(), image.version().toString(), image.account()))
-                      .toList());
-            });
+        .map(weakest -> {
+          KeyProtection.Kind kind = weakest.keyProtection().kind();
+          Predicate<AccountId> owners =
+              accountFilter.and(account -> kind == KeyProtection.Kind.VAULT);
+          VaultProtectionIndex index = state.protection();
+          return new KeyProtectionJson(
+              OpenEnum.of(kind),
+              firstProblem(agents, agent -> agent.keyProtection().problem()),
+              index.unprotectedImages(weakest.region(), owners),
+              index.unprotectedSnapshots(weakest.region(), owners),
+              index.unprotectedExamples(weakest.region(), owners, MAX_EXAMPLES).stream()
+                  .map(image ->
+                      new UnprotectedImage(
+                          image.imageId(), image.version().toString(), image.account()))
+                  .toList());
+        });
   }
 
   /**
@@ -140,16 +136,14 @@ public final class RegionJsonMapper {
       List<AgentRegistered> agents, Function<AgentRegistered, Optional<UntrustedText>> problem) {
     boolean isCommon = agents.stream().map(problem).allMatch(Optional::isPresent);
     return agents.stream()
-        .flatMap(
-            agent ->
-                problem
-                    .apply(agent)
-                    .map(
-                        reason ->
-                            isCommon
-                                ? reason.attributedTo(agent.region())
-                                : reason.attributedTo("agent " + agent.agentId()))
-                    .stream())
+        .flatMap(agent ->
+            problem
+                .apply(agent)
+                .map(reason ->
+                    isCommon
+                        ? reason.attributedTo(agent.region())
+                        : reason.attributedTo("agent " + agent.agentId()))
+                .stream())
         .findFirst();
   }
 
@@ -165,9 +159,8 @@ public final class RegionJsonMapper {
       Stream.concat(entry.getValue().stream(), probedSources)
           .distinct()
           .filter(source -> agents.isAlive(source, now) && agents.isAlive(target, now))
-          .forEach(
-              source ->
-                  links.add(link(source, target, agents.links().between(source, target, now))));
+          .forEach(source ->
+              links.add(link(source, target, agents.links().between(source, target, now))));
     }
     links.sort(Comparator.comparing(LinkJson::source));
     return links;

@@ -136,17 +136,15 @@ public record RegionReader(LiveAgents agents, ProgressAggregator progress) {
   private static List<RegionJson.BrokenImage> brokenImages(
       ClusterState state, RegionId region, Predicate<AccountId> accountFilter) {
     return Stream.of(ImageStatus.DAMAGED, ImageStatus.LOST)
-        .flatMap(
-            status ->
-                state.images().ownedBy(accountFilter, region, status).stream()
-                    .limit(MAX_BROKEN_IMAGES)
-                    .map(
-                        image ->
-                            new RegionJson.BrokenImage(
-                                image.imageId(),
-                                image.version().toString(),
-                                image.account(),
-                                OpenEnum.of(status))))
+        .flatMap(status ->
+            state.images().ownedBy(accountFilter, region, status).stream()
+                .limit(MAX_BROKEN_IMAGES)
+                .map(image ->
+                    new RegionJson.BrokenImage(
+                        image.imageId(),
+                        image.version().toString(),
+                        image.account(),
+                        OpenEnum.of(status))))
         .limit(MAX_BROKEN_IMAGES)
         .toList();
   }

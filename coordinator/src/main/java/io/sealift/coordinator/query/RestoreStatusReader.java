@@ -65,11 +65,8 @@ public record RestoreStatusReader(ClusterState state) {
         Restore.unconfirmedLoss(state),
         waitingSince.isEmpty(),
         restore
-            .map(
-                lastRestore ->
-                    state.regions().stream()
-                        .map(region -> comparison(lastRestore, region))
-                        .toList())
+            .map(lastRestore ->
+                state.regions().stream().map(region -> comparison(lastRestore, region)).toList())
             .orElseGet(() -> finishedComparisons()),
         accessKeys,
         shares,
@@ -119,10 +116,9 @@ public record RestoreStatusReader(ClusterState state) {
         newestFirst(versions.stream()),
         newestFirst(
             versions.stream()
-                .filter(
-                    version ->
-                        !version.has(Version.Status.RELEASED)
-                            && !isReleasedByRule(imageVersions, version))));
+                .filter(version ->
+                    !version.has(Version.Status.RELEASED)
+                        && !isReleasedByRule(imageVersions, version))));
   }
 
   private static List<Integer> newestFirst(Stream<Version> versions) {
@@ -139,10 +135,9 @@ public record RestoreStatusReader(ClusterState state) {
   private List<RestoreJson.ScheduledKeyDeletion> keyDeletions() {
     return state.all(RegionKey.class, RegionKey.KIND).stream()
         .filter(key -> !key.isDestroyed() && key.description().deletionAt().isPresent())
-        .map(
-            key ->
-                new RestoreJson.ScheduledKeyDeletion(
-                    key.description().keyId(), key.description().region()))
+        .map(key ->
+            new RestoreJson.ScheduledKeyDeletion(
+                key.description().keyId(), key.description().region()))
         .toList();
   }
 
@@ -220,12 +215,11 @@ public record RestoreStatusReader(ClusterState state) {
         versions
             .newestFirst()
             .takeWhile(version -> version.number() > latest.orElse(0))
-            .filter(
-                version ->
-                    versions.isFinished(version)
-                        && !versions.lacksSignature(version)
-                        && !version.has(Version.Status.WITHDRAWN)
-                        && !version.has(Version.Status.SKIPPED))
+            .filter(version ->
+                versions.isFinished(version)
+                    && !versions.lacksSignature(version)
+                    && !version.has(Version.Status.WITHDRAWN)
+                    && !version.has(Version.Status.SKIPPED))
             .toList();
     ReplicationRule rule = versions.rule().orElseThrow();
     RetainedVersions retained =
@@ -273,11 +267,10 @@ public record RestoreStatusReader(ClusterState state) {
 
   private List<RegionComparison> finishedComparisons() {
     return state.find(FinishedRestore.class, FinishedRestore.KEY).stream()
-        .flatMap(
-            finishedRestore ->
-                finishedRestore.regions().stream()
-                    .sorted()
-                    .map(region -> comparison(finishedRestore.restore(), region)))
+        .flatMap(finishedRestore ->
+            finishedRestore.regions().stream()
+                .sorted()
+                .map(region -> comparison(finishedRestore.restore(), region)))
         .filter(comparison -> comparison.operation().isPresent())
         .toList();
   }

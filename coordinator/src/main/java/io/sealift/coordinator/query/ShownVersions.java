@@ -34,11 +34,10 @@ final class ShownVersions {
         .newestFirst()
         .filter(version -> version.number() == number)
         .limit(1)
-        .flatMap(
-            version ->
-                Stream.concat(
-                    Stream.of(version),
-                    version.has(Version.Status.WAITING) ? candidate(versions) : Stream.empty()));
+        .flatMap(version ->
+            Stream.concat(
+                Stream.of(version),
+                version.has(Version.Status.WAITING) ? candidate(versions) : Stream.empty()));
   }
 
   /** Returns each region's newest released version, which the bare name resolves to there. */
@@ -48,12 +47,11 @@ final class ShownVersions {
     newestFirst.stream()
         .takeWhile(version -> newestByRegion.size() < versions.state().images().regions().size())
         .filter(versions::isReleased)
-        .forEach(
-            version ->
-                versions
-                    .images(version.id())
-                    .filter(Image::isFinished)
-                    .forEach(image -> newestByRegion.putIfAbsent(image.region(), version)));
+        .forEach(version ->
+            versions
+                .images(version.id())
+                .filter(Image::isFinished)
+                .forEach(image -> newestByRegion.putIfAbsent(image.region(), version)));
     return newestByRegion.values().stream();
   }
 }

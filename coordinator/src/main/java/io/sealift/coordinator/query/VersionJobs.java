@@ -40,7 +40,7 @@ record VersionJobs(List<CopyJob> jobs) {
           (job.kind() != JobKind.IMPORT && !job.wasStartedByRule()) || job.imageVersion().isEmpty()
               ? job.jobId()
               : job.imageVersion().get();
-      groups.computeIfAbsent(key, unused -> new ArrayList<>()).add(job);
+      groups.computeIfAbsent(key, _ -> new ArrayList<>()).add(job);
     }
     return List.copyOf(groups.values());
   }
@@ -104,11 +104,10 @@ record VersionJobs(List<CopyJob> jobs) {
             Comparator.comparing((TargetCopy target) -> !target.state().isTerminal())
                 .thenComparing(target -> target.state().since()));
     Map<RegionId, TargetCopy> targetByRegion = new TreeMap<>();
-    jobs.forEach(
-        job ->
-            state
-                .targets(job)
-                .forEach(target -> targetByRegion.merge(target.region(), target, moreRecent)));
+    jobs.forEach(job ->
+        state
+            .targets(job)
+            .forEach(target -> targetByRegion.merge(target.region(), target, moreRecent)));
     List<TargetCopy> copies =
         targetByRegion.values().stream()
             .filter(

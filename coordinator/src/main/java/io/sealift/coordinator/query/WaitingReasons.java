@@ -31,11 +31,8 @@ record WaitingReasons(
 
   Optional<FailureJson> of(TargetCopy target) {
     return awaitingComparison(target)
-        .or(
-            () ->
-                target
-                    .awaitedHub()
-                    .map(hub -> reason(FailureCode.NOT_AT_HUB, "waits for hub " + hub)))
+        .or(() ->
+            target.awaitedHub().map(hub -> reason(FailureCode.NOT_AT_HUB, "waits for hub " + hub)))
         .or(() -> bandwidthOff(target))
         .or(() -> closedLink(target))
         .or(() -> outage(target.id()))
@@ -79,11 +76,10 @@ record WaitingReasons(
     RegionId source = uplink.get().source();
     return state.openWork().openTargets().stream()
         .filter(other -> Uplink.of(state, other.id()).equals(uplink))
-        .filter(
-            other ->
-                agents.isAlive(other.region(), now)
-                    && bandwidthOff(other).isEmpty()
-                    && outage(other.id()).isEmpty())
+        .filter(other ->
+            agents.isAlive(other.region(), now)
+                && bandwidthOff(other).isEmpty()
+                && outage(other.id()).isEmpty())
         .filter(other -> !AwaitedRegions.isOptionalCopy(state, other.id()))
         .findAny()
         .map(

@@ -112,10 +112,9 @@ public final class KafkaNonceLog implements NonceLog, AutoCloseable {
     send(claim);
     return runtime
         .orTimeout(isFirst, TIMEOUT)
-        .exceptionallyCompose(
-            error ->
-                CompletableFuture.failedFuture(
-                    new EngineUnavailableException("Kafka did not accept the request within 5 s")))
+        .exceptionallyCompose(error ->
+            CompletableFuture.failedFuture(
+                new EngineUnavailableException("Kafka did not accept the request within 5 s")))
         .whenComplete((first, error) -> pendingClaims.remove(claim.claimId()));
   }
 
@@ -127,10 +126,9 @@ public final class KafkaNonceLog implements NonceLog, AutoCloseable {
   /** Sends a record of the audit exchange. If that fails, the search runs into its timeout. */
   void sendAuditRecord(byte[] value) {
     var record = new ProducerRecord<>(topics.nonces(), KafkaAuditExchange.RECORD_KEY, value);
-    sender.execute(
-        () -> {
-          var unused = producer.send(record);
-        });
+    sender.execute(() -> {
+      var _ = producer.send(record);
+    });
   }
 
   private void send(NonceClaim claim) {
@@ -149,13 +147,12 @@ public final class KafkaNonceLog implements NonceLog, AutoCloseable {
     var sent =
         producer.send(
             new ProducerRecord<>(topics.nonces(), claim.accessKeyId(), codec.encode(claim)));
-    var unused =
-        sent.whenComplete(
-            (metadata, error) -> {
-              if (error != null) {
-                failClaim(claim, error);
-              }
-            });
+    var _ =
+        sent.whenComplete((metadata, error) -> {
+          if (error != null) {
+            failClaim(claim, error);
+          }
+        });
   }
 
   // Handles a nonce that could not be published, by failing the request that waits for it. A

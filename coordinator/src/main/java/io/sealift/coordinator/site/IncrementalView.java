@@ -84,7 +84,7 @@ final class IncrementalView {
 
   void invalidateImage(ImageId image) {
     int pageNumber = projector.pageOf(image.value());
-    imagesByPage.computeIfAbsent(pageNumber, unused -> new TreeSet<>()).add(image);
+    imagesByPage.computeIfAbsent(pageNumber, _ -> new TreeSet<>()).add(image);
     stalePages.set(pageNumber);
     // A name's revocations come with its first image, and go with its last one.
     areRightsStale = true;
@@ -101,21 +101,20 @@ final class IncrementalView {
           .forEach(this::invalidateImage);
     }
     latestByReader(state, name)
-        .replaceAll(
-            (reader, before) -> {
-              Optional<Latest> after = findLatest(state, name, reader);
-              if (!after.equals(before)) {
-                Stream.concat(before.stream(), after.stream())
-                    .map(Latest::image)
-                    .forEach(this::invalidateImage);
-              }
-              return after;
-            });
+        .replaceAll((reader, before) -> {
+          Optional<Latest> after = findLatest(state, name, reader);
+          if (!after.equals(before)) {
+            Stream.concat(before.stream(), after.stream())
+                .map(Latest::image)
+                .forEach(this::invalidateImage);
+          }
+          return after;
+        });
   }
 
   private Map<AccountId, Optional<Latest>> latestByReader(ClusterState state, ImageNameId name) {
     return state.names().versionCount(name) > 1
-        ? latestByName.computeIfAbsent(name, unused -> new HashMap<>())
+        ? latestByName.computeIfAbsent(name, _ -> new HashMap<>())
         : new HashMap<>();
   }
 
@@ -168,9 +167,8 @@ final class IncrementalView {
     }
     Map<Integer, UnsignedViewPage> newRightsPages = projector.rightsPages(state, region);
     Stream.concat(rightsPages.keySet().stream(), newRightsPages.keySet().stream())
-        .filter(
-            pageNumber ->
-                !Objects.equals(rightsPages.get(pageNumber), newRightsPages.get(pageNumber)))
+        .filter(pageNumber ->
+            !Objects.equals(rightsPages.get(pageNumber), newRightsPages.get(pageNumber)))
         .forEach(stalePages::set);
     rightsPages = newRightsPages;
     areRightsStale = false;
@@ -188,9 +186,7 @@ final class IncrementalView {
         ids.remove();
         continue;
       }
-      pagesByKey
-          .computeIfAbsent(image.get().keyReference(), unused -> new BitSet())
-          .set(pageNumber);
+      pagesByKey.computeIfAbsent(image.get().keyReference(), _ -> new BitSet()).set(pageNumber);
       ImageNameId name = image.get().version().nameId();
       Map<AccountId, Optional<Latest>> latestByReader = latestByReader(state, name);
       entries.addAll(
@@ -198,8 +194,7 @@ final class IncrementalView {
               state,
               image.get(),
               reader ->
-                  latestByReader.computeIfAbsent(
-                      reader, unused -> findLatest(state, name, reader))));
+                  latestByReader.computeIfAbsent(reader, _ -> findLatest(state, name, reader))));
     }
     return rightsPages.getOrDefault(pageNumber, UnsignedViewPage.EMPTY).withImages(entries);
   }

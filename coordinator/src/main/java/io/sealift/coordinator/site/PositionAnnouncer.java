@@ -70,7 +70,7 @@ final class PositionAnnouncer {
             newRevocations.apply(region).stream()
                 .map(list -> SignedRevocations.of(list.text(), signer))
                 .toList();
-        boolean unused =
+        var _ =
             sender.send(
                 region, new ViewMessage.PositionReached(signed, history.earlier(), revocations));
       }

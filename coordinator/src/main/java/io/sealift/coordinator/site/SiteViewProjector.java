@@ -158,11 +158,10 @@ final class SiteViewProjector {
         Revocations.all(state).stream()
             .filter(
                 revocations -> revocations.name().isPresent() && !revocations.entries().isEmpty())
-            .filter(
-                revocations ->
-                    imagesInView(state, revocations.name().orElseThrow(), region)
-                        .findAny()
-                        .isPresent());
+            .filter(revocations ->
+                imagesInView(state, revocations.name().orElseThrow(), region)
+                    .findAny()
+                    .isPresent());
     // Include the list of revoked access keys even if it is empty, so that after a restore the site
     // can prove that none was revoked.
     return Stream.concat(Stream.of(Revocations.of(state, Optional.empty())), nameRevocations);
@@ -194,15 +193,14 @@ final class SiteViewProjector {
         .get(
             key.sealedSecret(),
             secret -> sealer.unseal(key.id(), secret).map(HostAccessKeyProof::publicKeyOf))
-        .map(
-            publicKey ->
-                new HostAccessKey(
-                    key.id(),
-                    account,
-                    publicKey,
-                    key.scope().map(AccessScope::images).orElse(List.of()),
-                    key.expiresAt(),
-                    policy.transfer(account, region, region).lowerCaseName()));
+        .map(publicKey ->
+            new HostAccessKey(
+                key.id(),
+                account,
+                publicKey,
+                key.scope().map(AccessScope::images).orElse(List.of()),
+                key.expiresAt(),
+                policy.transfer(account, region, region).lowerCaseName()));
   }
 
   /**
@@ -236,25 +234,22 @@ final class SiteViewProjector {
         .map(Share::account)
         .filter(reader -> !reader.equals(owner))
         .collect(Collectors.groupingBy(asLatest, LinkedHashMap::new, Collectors.toList()))
-        .forEach(
-            (latest, readers) ->
-                entries.add(
-                    new VisibleImage(
-                        siteImageFor(readers.get(0), versions, image, latest), readers)));
-    return entries;
+        .forEach((latest, readers) ->
+            entries.add(
+                new VisibleImage(siteImageFor(readers.get(0), versions, image, latest), readers)));
+    return List.copyOf(entries);
   }
 
   static Optional<Latest> latest(ImageVersions versions, RegionId region) {
     ImageReference reference = new ImageReference(versions, Optional.empty(), Optional.empty());
     return versions
         .latestIn(region)
-        .map(
-            image ->
-                new Latest(
-                    image.imageId(),
-                    reference.notice(image),
-                    versions.offeredAfter(image.version(), region),
-                    history(versions.state(), image.version(), region)));
+        .map(image ->
+            new Latest(
+                image.imageId(),
+                reference.notice(image),
+                versions.offeredAfter(image.version(), region),
+                history(versions.state(), image.version(), region)));
   }
 
   /**
@@ -279,9 +274,8 @@ final class SiteViewProjector {
             .filter(version -> version.has(Version.Status.RELEASED) || version.status().isOpen())
             .filter(versions::isFinished)
             // The hosts of a former pilot must go back, although the version is still ready.
-            .filter(
-                version ->
-                    !version.has(Version.Status.READY) || versions.isOfferedIn(version, region))
+            .filter(version ->
+                !version.has(Version.Status.READY) || versions.isOfferedIn(version, region))
             .map(Version::number)
             .toList());
   }

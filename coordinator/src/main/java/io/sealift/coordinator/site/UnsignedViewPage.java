@@ -53,10 +53,9 @@ record UnsignedViewPage(
         accessKeys,
         keys,
         images.stream()
-            .map(
-                visibleImage ->
-                    new ImageWithReaders(
-                        visibleImage.readers(), SignedImage.of(visibleImage.image(), signer)))
+            .map(visibleImage ->
+                new ImageWithReaders(
+                    visibleImage.readers(), SignedImage.of(visibleImage.image(), signer)))
             .toList(),
         signedRevocations.isEmpty() ? Optional.empty() : Optional.of(signedRevocations));
   }

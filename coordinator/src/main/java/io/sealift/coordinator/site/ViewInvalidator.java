@@ -84,17 +84,16 @@ final class ViewInvalidator {
 
   /** Applies the changes since the last call to the views. */
   void invalidate(ClusterState state) {
-    previousEntities.forEach(
-        (key, entity) -> {
-          Optional<Entity> before = entity.map(ViewInvalidator::withoutProgress);
-          Optional<Entity> after = state.find(key).map(ViewInvalidator::withoutProgress);
-          if (!before.equals(after)) {
-            isProtectionChanged |= !retentionProtection(before).equals(retentionProtection(after));
-            boolean trustChanged = !trustedKeys(before).equals(trustedKeys(after));
-            Stream.concat(before.stream(), after.stream())
-                .forEach(changedEntity -> invalidateFor(state, changedEntity, trustChanged));
-          }
-        });
+    previousEntities.forEach((key, entity) -> {
+      Optional<Entity> before = entity.map(ViewInvalidator::withoutProgress);
+      Optional<Entity> after = state.find(key).map(ViewInvalidator::withoutProgress);
+      if (!before.equals(after)) {
+        isProtectionChanged |= !retentionProtection(before).equals(retentionProtection(after));
+        boolean trustChanged = !trustedKeys(before).equals(trustedKeys(after));
+        Stream.concat(before.stream(), after.stream())
+            .forEach(changedEntity -> invalidateFor(state, changedEntity, trustChanged));
+      }
+    });
     previousEntities.clear();
     changedNames.forEach(
         nameRecord -> views.values().forEach(view -> view.checkLatest(state, nameRecord)));
@@ -118,10 +117,9 @@ final class ViewInvalidator {
     return entity.orElse(null) instanceof ImageNameRecord nameRecord
         ? nameRecord.rule()
         : entity
-            .filter(
-                candidate ->
-                    candidate instanceof Hold
-                        || (candidate instanceof Version version && version.pinned()))
+            .filter(candidate ->
+                candidate instanceof Hold
+                    || (candidate instanceof Version version && version.pinned()))
             .map(Entity::key);
   }
 
@@ -138,40 +136,39 @@ final class ViewInvalidator {
   }
 
   private void invalidateFor(ClusterState state, Entity entity, boolean trustChanged) {
-    if (entity instanceof Image image) {
-      invalidateImage(image);
-      // A region lists only its best image of a version, with the ids of those that it replaces.
-      state.names().images(image.version()).stream()
-          .filter(other -> other.region().equals(image.region()))
-          .forEach(this::invalidateImage);
-    } else if (entity instanceof Version version) {
-      state.names().images(version.id()).forEach(this::invalidateImage);
-    } else if (entity instanceof ImageNameRecord nameRecord) {
-      changedNames.add(nameRecord.id());
-      if (trustChanged) {
-        invalidateAll(state, Share.Subject.of(nameRecord.id()));
+    switch (entity) {
+      case Image image -> {
+        invalidateImage(image);
+        // A region lists only its best image of a version, with the ids of those that it replaces.
+        state.names().images(image.version()).stream()
+            .filter(other -> other.region().equals(image.region()))
+            .forEach(this::invalidateImage);
       }
-    } else if (entity instanceof Share share) {
-      invalidateAll(state, share.subject());
-    } else if (entity instanceof ExtendedImageAttributes attributes) {
-      state.image(attributes.imageId()).ifPresent(this::invalidateImage);
-    } else if (entity instanceof Hold hold) {
-      state.image(hold.imageId()).ifPresent(this::invalidateImage);
-    } else if (entity instanceof Snapshot disk) {
-      state.imagesOf(disk.snapshotId()).forEach(this::invalidateImage);
-    } else if (entity instanceof Repair repair) {
-      state.imagesOf(repair.snapshotId()).forEach(this::invalidateImage);
-    } else if (entity instanceof TargetCopy target) {
-      state
-          .references()
-          .repairBy(target.jobId())
-          .ifPresent(repair -> invalidateFor(state, repair, false));
-    } else {
-      views.values().forEach(IncrementalView::invalidateRights);
-      if (entity instanceof RegionKey key) {
-        views.values().forEach(view -> view.invalidateKey(key.description().keyId()));
-      } else if (entity instanceof KeyAlias alias) {
-        views.values().forEach(view -> view.invalidateKey(alias.keyId()));
+      case Version version -> state.names().images(version.id()).forEach(this::invalidateImage);
+      case ImageNameRecord nameRecord -> {
+        changedNames.add(nameRecord.id());
+        if (trustChanged) {
+          invalidateAll(state, Share.Subject.of(nameRecord.id()));
+        }
+      }
+      case Share share -> invalidateAll(state, share.subject());
+      case ExtendedImageAttributes attributes ->
+          state.image(attributes.imageId()).ifPresent(this::invalidateImage);
+      case Hold hold -> state.image(hold.imageId()).ifPresent(this::invalidateImage);
+      case Snapshot disk -> state.imagesOf(disk.snapshotId()).forEach(this::invalidateImage);
+      case Repair repair -> state.imagesOf(repair.snapshotId()).forEach(this::invalidateImage);
+      case TargetCopy target ->
+          state
+              .references()
+              .repairBy(target.jobId())
+              .ifPresent(repair -> invalidateFor(state, repair, false));
+      default -> {
+        views.values().forEach(IncrementalView::invalidateRights);
+        if (entity instanceof RegionKey key) {
+          views.values().forEach(view -> view.invalidateKey(key.description().keyId()));
+        } else if (entity instanceof KeyAlias alias) {
+          views.values().forEach(view -> view.invalidateKey(alias.keyId()));
+        }
       }
     }
   }

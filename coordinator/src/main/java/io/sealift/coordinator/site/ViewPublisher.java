@@ -206,30 +206,29 @@ public final class ViewPublisher {
     }
     isUpdating = true;
     Map<RegionId, Optional<String>> withheldViews = journal.read(this::refreshRegions);
-    boolean needsWitnesses = journal.read(unused -> invalidator.takeProtectionChanged());
+    boolean needsWitnesses = journal.read(_ -> invalidator.takeProtectionChanged());
     regionsWithoutView =
         withheldViews.keySet().stream()
             .filter(region -> withheldViews.getOrDefault(region, Optional.empty()).isPresent())
             .collect(Collectors.toCollection(TreeSet::new));
-    sites.forEach(
-        (region, site) -> {
-          if (isOwner && !wasOwner) {
-            site.resendHead();
-          }
-          site.isHeadDue |= needsWitnesses;
-          @Nullable IncrementalView view = views.get(region);
-          if (withheldViews.containsKey(region)) {
-            viewSync.keepLastView(region, withheldViews.get(region), now);
-            // The next head is sent in any case, because the journal may then have another history.
-            site.viewId = "";
-          } else if (view == null || !view.isCurrent() || site.isHeadDue) {
-            update(region, site, isOwner, now);
-          } else {
-            viewSync.setDesiredView(region, site.viewId, now);
-          }
-          site.isHeadDue = false;
-          site.duePages.clear();
-        });
+    sites.forEach((region, site) -> {
+      if (isOwner && !wasOwner) {
+        site.resendHead();
+      }
+      site.isHeadDue |= needsWitnesses;
+      @Nullable IncrementalView view = views.get(region);
+      if (withheldViews.containsKey(region)) {
+        viewSync.keepLastView(region, withheldViews.get(region), now);
+        // The next head is sent in any case, because the journal may then have another history.
+        site.viewId = "";
+      } else if (view == null || !view.isCurrent() || site.isHeadDue) {
+        update(region, site, isOwner, now);
+      } else {
+        viewSync.setDesiredView(region, site.viewId, now);
+      }
+      site.isHeadDue = false;
+      site.duePages.clear();
+    });
     isUpdating = false;
   }
 
@@ -240,7 +239,7 @@ public final class ViewPublisher {
     }
     Map<RegionId, Optional<String>> withheldViews = new HashMap<>();
     for (RegionId region : state.regions()) {
-      sites.computeIfAbsent(region, unused -> new Site());
+      sites.computeIfAbsent(region, _ -> new Site());
       if (!SiteViewProjector.hasView(state, region)) {
         withheldViews.put(region, SiteViewProjector.whyWithheld(state, region));
       }
@@ -259,7 +258,7 @@ public final class ViewPublisher {
     }
     invalidator.invalidate(state);
     IncrementalView view =
-        views.computeIfAbsent(region, unused -> new IncrementalView(projector, state, region));
+        views.computeIfAbsent(region, _ -> new IncrementalView(projector, state, region));
     Map<Integer, UnsignedViewPage> pages = view.nextBatch(state);
     return Optional.of(
         new Batch(
@@ -298,7 +297,7 @@ public final class ViewPublisher {
         site.viewId = UnsignedViewPage.idOf(site.pageIds, batch.get().maxOfflineSeconds());
         viewSync.setDesiredView(region, site.viewId, now);
         if (canSend && (site.isHeadDue || !site.viewId.equals(previousViewId))) {
-          boolean unused = sender.send(region, head(site, batch.get()));
+          var _ = sender.send(region, head(site, batch.get()));
         }
         return;
       }

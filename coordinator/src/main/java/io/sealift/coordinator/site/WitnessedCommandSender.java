@@ -31,13 +31,12 @@ public record WitnessedCommandSender(
     if (command.addsData()) {
       return decided;
     }
-    return decided.thenCompose(
-        outcome -> {
-          Set<RegionId> witnesses = journal.read(WitnessedCommandSender::witnesses);
-          return witnesses.isEmpty() || outcome.refusal().isPresent()
-              ? decided
-              : viewSync.whenWitnessed(witnesses, scheduler).thenApply(unused -> outcome);
-        });
+    return decided.thenCompose(outcome -> {
+      Set<RegionId> witnesses = journal.read(WitnessedCommandSender::witnesses);
+      return witnesses.isEmpty() || outcome.refusal().isPresent()
+          ? decided
+          : viewSync.whenWitnessed(witnesses, scheduler).thenApply(_ -> outcome);
+    });
   }
 
   private static Set<RegionId> witnesses(ClusterState state) {

@@ -23,7 +23,7 @@ final class EntityTable {
   }
 
   private Map<String, Entity> tableOf(String key) {
-    return tablesByKind.computeIfAbsent(kind(key), unused -> new HashMap<>());
+    return tablesByKind.computeIfAbsent(kind(key), _ -> new HashMap<>());
   }
 
   /**

@@ -73,16 +73,15 @@ public record JoinTokens(RegionId region, String principal, List<Token> tokens) 
     return withTokens(
         tokens.stream()
             .skip(Math.max(0, tokens.size() - 1))
-            .map(
-                last ->
-                    new Token(
-                        "",
-                        Instant.EPOCH,
-                        last.createdBy(),
-                        last.createdWith(),
-                        Optional.empty(),
-                        last.imagesOf(),
-                        Optional.empty()))
+            .map(last ->
+                new Token(
+                    "",
+                    Instant.EPOCH,
+                    last.createdBy(),
+                    last.createdWith(),
+                    Optional.empty(),
+                    last.imagesOf(),
+                    Optional.empty()))
             .toList());
   }
 

@@ -46,14 +46,13 @@ public record KeyRingRecord(
   public static KeyRingRecord of(EntityLookup state, RegionId region) {
     return state
         .find(KeyRingRecord.class, KIND + region)
-        .orElseGet(
-            () ->
-                new KeyRingRecord(
-                    region,
-                    Optional.empty(),
-                    Optional.empty(),
-                    Optional.empty(),
-                    MissingStoreKeys.NONE));
+        .orElseGet(() ->
+            new KeyRingRecord(
+                region,
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                MissingStoreKeys.NONE));
   }
 
   public KeyRingCondition condition() {

@@ -14,7 +14,7 @@ public record RateLimit(long bytesPerSecond) {
   private static final long TARGET_RATE_PER_SEGMENT = 1 << 20;
 
   public int maxConcurrentSegments() {
-    return (int) Math.min(Integer.MAX_VALUE, Math.max(1, bytesPerSecond / TARGET_RATE_PER_SEGMENT));
+    return Math.clamp(bytesPerSecond / TARGET_RATE_PER_SEGMENT, 1, Integer.MAX_VALUE);
   }
 
   /**

@@ -41,14 +41,12 @@ public record Region(RegionId region, int generation, Status status, Optional<In
 
   public static Region added(EntityLookup state, RegionId region, int minGeneration) {
     return active(state, region)
-        .orElseGet(
-            () ->
-                new Region(
-                    region,
-                    Math.max(
-                        minGeneration, of(state, region).map(Region::generation).orElse(0) + 1),
-                    Status.ADDED,
-                    Optional.empty()));
+        .orElseGet(() ->
+            new Region(
+                region,
+                Math.max(minGeneration, of(state, region).map(Region::generation).orElse(0) + 1),
+                Status.ADDED,
+                Optional.empty()));
   }
 
   @Override

@@ -87,13 +87,11 @@ public record RegionRateLimit(
    */
   public int maxConcurrentSegments() {
     return bytesPerSecond
-        .map(
-            rate ->
-                (int)
-                    Math.min(
-                        rate / RateLimit.LOWEST.bytesPerSecond(),
-                        Math.max(
-                            MIN_CONCURRENT_SEGMENTS, new RateLimit(rate).maxConcurrentSegments())))
+        .map(rate ->
+            (int)
+                Math.min(
+                    rate / RateLimit.LOWEST.bytesPerSecond(),
+                    Math.max(MIN_CONCURRENT_SEGMENTS, new RateLimit(rate).maxConcurrentSegments())))
         .orElse(Integer.MAX_VALUE);
   }
 }

@@ -24,14 +24,13 @@ public record RegionSettings(
   public static RegionSettings of(EntityLookup state, RegionId region) {
     return state
         .find(RegionSettings.class, KIND + region)
-        .orElseGet(
-            () ->
-                new RegionSettings(
-                    region,
-                    Optional.empty(),
-                    BandwidthCalendar.UNLIMITED,
-                    Optional.empty(),
-                    Optional.empty()));
+        .orElseGet(() ->
+            new RegionSettings(
+                region,
+                Optional.empty(),
+                BandwidthCalendar.UNLIMITED,
+                Optional.empty(),
+                Optional.empty()));
   }
 
   @Override

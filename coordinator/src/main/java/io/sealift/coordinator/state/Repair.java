@@ -40,11 +40,10 @@ public record Repair(SnapshotId snapshotId, CopyJobId jobId, List<SnapshotId> so
   public static Optional<String> failure(EntityLookup state, Snapshot damaged) {
     return of(state, damaged.snapshotId())
         .flatMap(repair -> state.target(new TargetId(repair.jobId(), damaged.region())))
-        .flatMap(
-            target ->
-                target.state() instanceof TargetState.CreateFailed failed
-                    ? Optional.of(
-                        "job %s could not repair it: %s".formatted(target.jobId(), failed.reason()))
-                    : Optional.empty());
+        .flatMap(target ->
+            target.state() instanceof TargetState.CreateFailed failed
+                ? Optional.of(
+                    "job %s could not repair it: %s".formatted(target.jobId(), failed.reason()))
+                : Optional.empty());
   }
 }

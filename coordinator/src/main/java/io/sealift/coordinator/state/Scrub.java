@@ -60,14 +60,13 @@ public record Scrub(
   public static Scrub of(EntityLookup state, RegionId region) {
     return state
         .find(Scrub.class, KIND + region)
-        .orElseGet(
-            () ->
-                new Scrub(
-                    region,
-                    DEFAULT_INTERVAL.toSeconds(),
-                    DEFAULT_BYTES_PER_SECOND,
-                    Optional.empty(),
-                    Optional.empty()));
+        .orElseGet(() ->
+            new Scrub(
+                region,
+                DEFAULT_INTERVAL.toSeconds(),
+                DEFAULT_BYTES_PER_SECOND,
+                Optional.empty(),
+                Optional.empty()));
   }
 
   @Override

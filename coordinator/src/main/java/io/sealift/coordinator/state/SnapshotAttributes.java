@@ -30,10 +30,9 @@ public record SnapshotAttributes(
   public static SnapshotAttributes of(EntityLookup state, SnapshotId snapshotId) {
     return state
         .find(SnapshotAttributes.class, KIND + snapshotId)
-        .orElseGet(
-            () ->
-                new SnapshotAttributes(
-                    snapshotId, Optional.empty(), Optional.empty(), Map.of(), Optional.empty()));
+        .orElseGet(() ->
+            new SnapshotAttributes(
+                snapshotId, Optional.empty(), Optional.empty(), Map.of(), Optional.empty()));
   }
 
   @Override

@@ -51,7 +51,7 @@ public record TargetHistory(CopyJobId jobId, RegionId region, List<TargetState> 
   }
 
   public boolean endsWith(TargetState last) {
-    return !states.isEmpty() && states.get(states.size() - 1).equals(last);
+    return !states.isEmpty() && states.getLast().equals(last);
   }
 
   @Override

@@ -40,10 +40,9 @@ public record UnconfirmedImageName(ImageNameId id, Instant since) implements Ent
     return Restore.of(state)
         .filter(restore -> !restore.confirmed())
         .map(Restore::at)
-        .or(
-            () ->
-                state.all(UnconfirmedImageName.class, KIND).stream()
-                    .map(UnconfirmedImageName::since)
-                    .min(Comparator.naturalOrder()));
+        .or(() ->
+            state.all(UnconfirmedImageName.class, KIND).stream()
+                .map(UnconfirmedImageName::since)
+                .min(Comparator.naturalOrder()));
   }
 }

@@ -102,10 +102,8 @@ public record UnusableReason(ImageStatus status, String reason) {
     }
     return state
         .unusableKeyState(reference)
-        .map(
-            keyState ->
-                new UnusableReason(
-                    ImageStatus.KEY_DISABLED, "its key is " + keyState.description()));
+        .map(keyState ->
+            new UnusableReason(ImageStatus.KEY_DISABLED, "its key is " + keyState.description()));
   }
 
   /** Whether the region's key ring lacks the version that wraps the snapshot's data key. */
@@ -113,11 +111,10 @@ public record UnusableReason(ImageStatus status, String reason) {
     return snapshot
         .prepared()
         .map(PreparedSnapshot::wrappedKey)
-        .flatMap(
-            wrapped ->
-                state
-                    .key(wrapped.keyId())
-                    .filter(key -> key.missingVersions().contains(wrapped.keyVersion())))
+        .flatMap(wrapped ->
+            state
+                .key(wrapped.keyId())
+                .filter(key -> key.missingVersions().contains(wrapped.keyVersion())))
         .isPresent();
   }
 }

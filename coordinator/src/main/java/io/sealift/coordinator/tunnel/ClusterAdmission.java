@@ -186,12 +186,11 @@ public record ClusterAdmission(
         tunnels
             .local()
             .agent()
-            .orElseThrow(
-                () ->
-                    new TunnelRefusedException(
-                        "no agent runs beside this coordinator, and only Sealift 0.3.0 or newer can"
-                            + " name another one",
-                        false));
+            .orElseThrow(() ->
+                new TunnelRefusedException(
+                    "no agent runs beside this coordinator, and only Sealift 0.3.0 or newer can"
+                        + " name another one",
+                    false));
     return new TunnelGrant.Listener(
         List.of(
             LoopbackSockets.listenerAddress(
@@ -215,15 +214,13 @@ public record ClusterAdmission(
     String certificateSha256 =
         agents
             .find(agentName)
-            .filter(
-                registration ->
-                    registration.isAlive(now) && registration.agent().tunnel().isPresent())
-            .orElseThrow(
-                () ->
-                    new TunnelRefusedException(
-                        "agent %s is not connected to the head office's port"
-                            .formatted(agentName.agentId()),
-                        false))
+            .filter(registration ->
+                registration.isAlive(now) && registration.agent().tunnel().isPresent())
+            .orElseThrow(() ->
+                new TunnelRefusedException(
+                    "agent %s is not connected to the head office's port"
+                        .formatted(agentName.agentId()),
+                    false))
             .agent()
             .certificateSha256();
     return new TunnelGrant.CalledAgent(

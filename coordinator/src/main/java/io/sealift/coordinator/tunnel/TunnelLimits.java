@@ -93,14 +93,13 @@ final class TunnelLimits {
     boolean isProbe = agent.purpose() == TunnelGrant.Purpose.PROBE;
     AtomicInteger callCount =
         (isProbe ? probeCounts : callCounts)
-            .get(List.of(caller, agent.region().value()), unused -> new AtomicInteger());
+            .get(List.of(caller, agent.region().value()), _ -> new AtomicInteger());
     return callCount.incrementAndGet()
         <= (isProbe ? MAX_PROBE_CALLS_PER_HOUR : MAX_CALLS_PER_MINUTE);
   }
 
   FrameRateLimiter frameLimiterFor(TunnelGrant grant) {
     return frameLimiters.get(
-        grant.sourceAddress(),
-        unused -> new FrameRateLimiter(FRAMES_PER_SECOND, Ticker.systemTicker()));
+        grant.sourceAddress(), _ -> new FrameRateLimiter(FRAMES_PER_SECOND, Ticker.systemTicker()));
   }
 }

@@ -218,12 +218,11 @@ public final class TunnelServer {
   private void recheck(Context context, WebSocketEnd caller, TunnelGrant grant) {
     context
         .executeBlocking(() -> updateRelayRate(grant).isValid().getAsBoolean(), false)
-        .onSuccess(
-            isValid -> {
-              if (!isValid) {
-                caller.abort();
-              }
-            });
+        .onSuccess(isValid -> {
+          if (!isValid) {
+            caller.abort();
+          }
+        });
   }
 
   private void requestDialBack(
@@ -273,15 +272,14 @@ public final class TunnelServer {
                 ChannelOption.RECVBUF_ALLOCATOR,
                 new FixedRecvByteBufAllocator(ClientWebSocket.MAX_MESSAGE_BYTES))
             .connect(address, LoopbackSockets.sourceFor(address, sourceAddress));
-    connecting.addListener(
-        connectResult -> {
-          if (connectResult.isSuccess()) {
-            RelayEnd target = new RelayEnd(connecting.channel());
-            target.channel.pipeline().addLast(target);
-            caller.join(target);
-          } else {
-            connect(caller, addresses.subList(1, addresses.size()), sourceAddress, targetName);
-          }
-        });
+    connecting.addListener(connectResult -> {
+      if (connectResult.isSuccess()) {
+        RelayEnd target = new RelayEnd(connecting.channel());
+        target.channel.pipeline().addLast(target);
+        caller.join(target);
+      } else {
+        connect(caller, addresses.subList(1, addresses.size()), sourceAddress, targetName);
+      }
+    });
   }
 }

@@ -113,23 +113,21 @@ final class WebSocketEnd extends RelayEnd {
     var tunnelLoop =
         (EventLoop)
             StreamSupport.stream(apiLoop.parent().spliterator(), false)
-                .filter(executor -> executor != apiLoop)
+                .filter(executor -> !executor.equals(apiLoop))
                 .findFirst()
                 .orElse(apiLoop);
     channel.config().setAutoRead(false);
     channel
         .deregister()
-        .addListener(
-            deregistered ->
-                tunnelLoop
-                    .register(channel)
-                    .addListener(
-                        registered -> {
-                          if (registered.isSuccess()) {
-                            pause(frameLimiter.charge(0));
-                            next.run();
-                          }
-                        }));
+        .addListener(deregistered ->
+            tunnelLoop
+                .register(channel)
+                .addListener(registered -> {
+                  if (registered.isSuccess()) {
+                    pause(frameLimiter.charge(0));
+                    next.run();
+                  }
+                }));
   }
 
   /** Closes the tunnel after this many bytes in both directions together. */
@@ -170,11 +168,10 @@ final class WebSocketEnd extends RelayEnd {
                 check, CHECK_INTERVAL_SECONDS, CHECK_INTERVAL_SECONDS, TimeUnit.SECONDS);
     channel
         .closeFuture()
-        .addListener(
-            closed -> {
-              ticks.cancel(false);
-              checks.cancel(false);
-            });
+        .addListener(closed -> {
+          ticks.cancel(false);
+          checks.cancel(false);
+        });
   }
 
   private void tick(boolean heartbeats) {

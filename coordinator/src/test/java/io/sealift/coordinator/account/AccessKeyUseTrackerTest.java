@@ -42,9 +42,8 @@ class AccessKeyUseTrackerTest {
     }
 
     assertThat(sent).hasSize(3);
-    replica.visit(
-        state ->
-            assertThat(new AccessKeyUseTracker().lastUsedAt(state, key.id()))
-                .contains(Instant.EPOCH.plusSeconds(7200)));
+    replica.visit(state ->
+        assertThat(new AccessKeyUseTracker().lastUsedAt(state, key.id()))
+            .contains(Instant.EPOCH.plusSeconds(7200)));
   }
 }

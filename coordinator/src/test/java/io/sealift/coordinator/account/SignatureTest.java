@@ -129,14 +129,11 @@ final class SignatureTest {
   })
   void whatMustBeSignedIsNamed(String left, String message) throws Exception {
     Reply reply =
-        sendChanged(
-            headers ->
-                with(
-                    headers,
-                    "authorization",
-                    String.valueOf(headers.get("authorization"))
-                        .replace(left, "")
-                        .replace(";,", ",")));
+        sendChanged(headers ->
+            with(
+                headers,
+                "authorization",
+                String.valueOf(headers.get("authorization")).replace(left, "").replace(";,", ",")));
     assertThat(reply.status()).isEqualTo(401);
     assertThat(reply.message()).isEqualTo(message);
   }

@@ -345,12 +345,11 @@ public final class ApiFixture implements AutoCloseable {
                 body.length == 0
                     ? HttpRequest.BodyPublishers.noBody()
                     : HttpRequest.BodyPublishers.ofByteArray(body));
-    headers.forEach(
-        (name, value) -> {
-          if (!name.equals("host")) {
-            request.header(name, value);
-          }
-        });
+    headers.forEach((name, value) -> {
+      if (!name.equals("host")) {
+        request.header(name, value);
+      }
+    });
     HttpResponse<String> response =
         client.send(request.build(), HttpResponse.BodyHandlers.ofString(UTF_8));
     Reply reply = new Reply(response.statusCode(), response.headers().map(), response.body());

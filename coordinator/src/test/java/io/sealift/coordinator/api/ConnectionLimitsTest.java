@@ -134,7 +134,7 @@ final class ConnectionLimitsTest {
     Drip(int port, String first, String drop) throws IOException {
       socket = connect(port);
       socket.getOutputStream().write(first.getBytes(UTF_8));
-      var unused = drops.scheduleAtFixedRate(() -> send(drop), 50, 50, TimeUnit.MILLISECONDS);
+      var _ = drops.scheduleAtFixedRate(() -> send(drop), 50, 50, TimeUnit.MILLISECONDS);
     }
 
     private void send(String drop) {
@@ -169,13 +169,12 @@ final class ConnectionLimitsTest {
   void aClientThatWaitsForASlowAnswerKeepsItsConnection() throws Exception {
     Duration idle = Duration.ofSeconds(2);
     try (ApiFixture api = api(10, Duration.ofSeconds(30), idle)) {
-      api.engine.decides(
-          (account, command) -> {
-            Executor late =
-                CompletableFuture.delayedExecutor(
-                    idle.toMillis() * 3 / 2, TimeUnit.MILLISECONDS, Runnable::run);
-            return CompletableFuture.supplyAsync(() -> FakeEngine.accepted("west"), late).join();
-          });
+      api.engine.decides((account, command) -> {
+        Executor late =
+            CompletableFuture.delayedExecutor(
+                idle.toMillis() * 3 / 2, TimeUnit.MILLISECONDS, Runnable::run);
+        return CompletableFuture.supplyAsync(() -> FakeEngine.accepted("west"), late).join();
+      });
 
       assertThat(api.send(ApiFixture.ADMIN_KEY, "DELETE", "/v1/regions/west", "").status())
           .isEqualTo(200);

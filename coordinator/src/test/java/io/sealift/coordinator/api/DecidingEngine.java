@@ -48,14 +48,13 @@ public final class DecidingEngine implements FakeEngine.Decision {
   @Override
   public CommandOutcome decide(AccountId account, Command command) {
     String id = "c-" + commands.incrementAndGet();
-    return replica.read(
-        state -> {
-          BatchChanges changes = new BatchChanges(state, FakeJournal.NOW);
-          CommandMessage message = new CommandMessage(id, account, command, Optional.empty());
-          decider.command(changes, message, FakeJournal.NOW.plusSeconds(1));
-          changes.records().forEach((key, entity) -> wrote(state, key, entity));
-          return state.find(CommandOutcome.class, CommandOutcome.key(id)).orElseThrow();
-        });
+    return replica.read(state -> {
+      BatchChanges changes = new BatchChanges(state, FakeJournal.NOW);
+      CommandMessage message = new CommandMessage(id, account, command, Optional.empty());
+      decider.command(changes, message, FakeJournal.NOW.plusSeconds(1));
+      changes.records().forEach((key, entity) -> wrote(state, key, entity));
+      return state.find(CommandOutcome.class, CommandOutcome.key(id)).orElseThrow();
+    });
   }
 
   private void wrote(ClusterState state, String key, Optional<Entity> entity) {
@@ -86,17 +85,17 @@ public final class DecidingEngine implements FakeEngine.Decision {
   }
 
   /** The keys of what was written since the last call, which is all as it was again. */
+  @SuppressWarnings("ReferenceEquality") // An entity that nothing has written is the same object.
   public Set<String> takeBack() {
-    return replica.read(
-        state -> {
-          Set<String> touched = new TreeSet<>(state.entities().keySet());
-          touched.addAll(seeds.keySet());
-          touched.stream()
-              .filter(key -> state.find(key).orElse(null) != seeds.get(key))
-              .forEach(key -> state.apply(key, seeds.get(key)));
-          Set<String> taken = new TreeSet<>(written);
-          written.clear();
-          return taken;
-        });
+    return replica.read(state -> {
+      Set<String> touched = new TreeSet<>(state.entities().keySet());
+      touched.addAll(seeds.keySet());
+      touched.stream()
+          .filter(key -> state.find(key).orElse(null) != seeds.get(key))
+          .forEach(key -> state.apply(key, seeds.get(key)));
+      Set<String> taken = new TreeSet<>(written);
+      written.clear();
+      return taken;
+    });
   }
 }

@@ -128,13 +128,12 @@ final class DocumentedErrorsTest {
 
   private static List<Share> shares() {
     return IntStream.range(0, 50)
-        .mapToObj(
-            i ->
-                new Share(
-                    "share" + i,
-                    Share.Subject.of(new ImageId("m-shared")),
-                    new AccountId("friend" + i),
-                    NOW))
+        .mapToObj(i ->
+            new Share(
+                "share" + i,
+                Share.Subject.of(new ImageId("m-shared")),
+                new AccountId("friend" + i),
+                NOW))
         .toList();
   }
 

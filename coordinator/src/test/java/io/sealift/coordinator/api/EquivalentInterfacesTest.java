@@ -53,7 +53,7 @@ final class EquivalentInterfacesTest {
           Optional.empty());
 
   /** How a request arrives. The console and the command line use REST. */
-  private enum Way {
+  enum Way {
     REST,
     KAFKA,
     COPY_IMAGE,
@@ -100,12 +100,11 @@ final class EquivalentInterfacesTest {
     GoodRequests.seed(api.cluster);
     api.cluster.put(new ExtendedImageAttributes(new ImageId("m-1"), Status.CURRENT, WINDOWS));
     engine = new DecidingEngine(api.replica);
-    api.engine.decides(
-        (account, command) -> {
-          CommandOutcome outcome = engine.decide(account, command);
-          last = outcome;
-          return outcome;
-        });
+    api.engine.decides((account, command) -> {
+      CommandOutcome outcome = engine.decide(account, command);
+      last = outcome;
+      return outcome;
+    });
   }
 
   @AfterEach
@@ -185,18 +184,16 @@ final class EquivalentInterfacesTest {
   }
 
   private Copied copied() {
-    return api.replica.read(
-        state ->
-            state.all(Image.class, Image.KIND).stream()
-                .filter(image -> image.region().equals(FakeJournal.WEST))
-                .map(
-                    image ->
-                        new Copied(
-                            image.attributes(),
-                            image.keyReference(),
-                            ExtendedImageAttributes.of(state, image.imageId()).traits()))
-                .findFirst()
-                .orElseThrow());
+    return api.replica.read(state ->
+        state.all(Image.class, Image.KIND).stream()
+            .filter(image -> image.region().equals(FakeJournal.WEST))
+            .map(image ->
+                new Copied(
+                    image.attributes(),
+                    image.keyReference(),
+                    ExtendedImageAttributes.of(state, image.imageId()).traits()))
+            .findFirst()
+            .orElseThrow());
   }
 
   @Test
@@ -280,17 +277,16 @@ final class EquivalentInterfacesTest {
 
   private void assertCompactCopyOntoOlderVersion() {
     assertThat(last.refusal()).isEmpty();
-    api.replica.visit(
-        state -> {
-          TargetCopy target =
-              state.openWork().openTargets().stream()
-                  .filter(open -> open.region().equals(FakeJournal.WEST))
-                  .findFirst()
-                  .orElseThrow();
-          assertThat(target.transfer()).isEqualTo(TransferMode.COMPACT);
-          assertThat(state.snapshot(target.snapshots().get(0)).flatMap(Snapshot::base))
-              .contains(OLD_DISK);
-        });
+    api.replica.visit(state -> {
+      TargetCopy target =
+          state.openWork().openTargets().stream()
+              .filter(open -> open.region().equals(FakeJournal.WEST))
+              .findFirst()
+              .orElseThrow();
+      assertThat(target.transfer()).isEqualTo(TransferMode.COMPACT);
+      assertThat(state.snapshot(target.snapshots().get(0)).flatMap(Snapshot::base))
+          .contains(OLD_DISK);
+    });
   }
 
   @ParameterizedTest

@@ -73,7 +73,7 @@ final class OpenApiDocument {
 
   private static Set<String> problems(JsonNode schema, JsonNode value) {
     if (!schema.has("$ref")) {
-      return Set.of();
+      return new TreeSet<>();
     }
     return schema(schema.path("$ref").asText().substring(SCHEMAS.length())).validate(value).stream()
         .map(Object::toString)

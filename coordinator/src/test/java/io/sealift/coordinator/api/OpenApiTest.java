@@ -57,11 +57,10 @@ final class OpenApiTest {
     OpenApiDocument.ROOT
         .path("paths")
         .properties()
-        .forEach(
-            path ->
-                path.getValue()
-                    .properties()
-                    .forEach(o -> found.add(new Found(path.getKey(), o.getKey(), o.getValue()))));
+        .forEach(path ->
+            path.getValue()
+                .properties()
+                .forEach(o -> found.add(new Found(path.getKey(), o.getKey(), o.getValue()))));
     return found;
   }
 
@@ -69,15 +68,13 @@ final class OpenApiTest {
   void itTellsOfEveryPathAndMethodThatIsServedAndOfNoOther() {
     Map<String, Set<String>> served = new TreeMap<>();
     api.methods()
-        .forEach(
-            (path, methods) ->
-                served.put(path.replaceAll(":(\\w+)", "{$1}"), new TreeSet<>(methods)));
+        .forEach((path, methods) ->
+            served.put(path.replaceAll(":(\\w+)", "{$1}"), new TreeSet<>(methods)));
     Map<String, Set<String>> told = new TreeMap<>();
     operations()
-        .forEach(
-            o ->
-                told.computeIfAbsent(o.path(), path -> new TreeSet<>())
-                    .add(o.method().toUpperCase(Locale.ROOT)));
+        .forEach(o ->
+            told.computeIfAbsent(o.path(), path -> new TreeSet<>())
+                .add(o.method().toUpperCase(Locale.ROOT)));
 
     assertThat(told).isEqualTo(served);
   }
@@ -195,13 +192,10 @@ final class OpenApiTest {
     OpenApiDocument.ROOT
         .at("/components/schemas")
         .properties()
-        .forEach(
-            schema -> {
-              if (schema.getValue().path("type").asText().equals("object")) {
-                assertThat(schema.getValue().has("additionalProperties"))
-                    .as(schema.getKey())
-                    .isTrue();
-              }
-            });
+        .forEach(schema -> {
+          if (schema.getValue().path("type").asText().equals("object")) {
+            assertThat(schema.getValue().has("additionalProperties")).as(schema.getKey()).isTrue();
+          }
+        });
   }
 }

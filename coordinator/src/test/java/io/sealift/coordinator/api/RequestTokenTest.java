@@ -80,7 +80,7 @@ final class RequestTokenTest {
   void aChangeThatWaitsForItsNonceIsThenHandledByAWorker() throws Exception {
     api.nonceLog.silent(false);
 
-    Reply unused = api.post("/v1/keys", "{\"region\":\"east\"}");
+    var _ = api.post("/v1/keys", "{\"region\":\"east\"}");
 
     assertThat(api.engine.sent())
         .singleElement()

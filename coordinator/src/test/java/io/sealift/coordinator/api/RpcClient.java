@@ -52,11 +52,10 @@ public record RpcClient(ApiFixture api) {
 
   public static String encoded(Map<String, String> parameters) {
     return parameters.entrySet().stream()
-        .map(
-            pair ->
-                URLEncoder.encode(pair.getKey(), UTF_8)
-                    + "="
-                    + URLEncoder.encode(pair.getValue(), UTF_8))
+        .map(pair ->
+            URLEncoder.encode(pair.getKey(), UTF_8)
+                + "="
+                + URLEncoder.encode(pair.getValue(), UTF_8))
         .collect(Collectors.joining("&"));
   }
 

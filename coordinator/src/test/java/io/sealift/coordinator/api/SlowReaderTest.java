@@ -144,7 +144,7 @@ final class SlowReaderTest {
 
     /** Reads a byte now and then. */
     void drip() {
-      var unused = threads.scheduleAtFixedRate(this::drop, 20, 20, TimeUnit.MILLISECONDS);
+      var _ = threads.scheduleAtFixedRate(this::drop, 20, 20, TimeUnit.MILLISECONDS);
     }
 
     private void drop() {

@@ -31,9 +31,8 @@ final class ClusterAuditLogTest {
   private AuditReader log(String name, int maxScanned, int... seconds) throws IOException {
     List<String> lines =
         IntStream.of(seconds)
-            .mapToObj(
-                second ->
-                    "{\"time\":\"%s\",\"id\":\"%d\"}".formatted(START.plusSeconds(second), second))
+            .mapToObj(second ->
+                "{\"time\":\"%s\",\"id\":\"%d\"}".formatted(START.plusSeconds(second), second))
             .toList();
     return new AuditReader(Files.write(directory.resolve(name + ".jsonl"), lines), 1, maxScanned);
   }

@@ -79,10 +79,9 @@ class BackupRotationTest {
   private Set<RegionId> recipients() {
     List<BackupRotation.RemoteSite> branches =
         sites.stream()
-            .map(
-                id ->
-                    new BackupRotation.RemoteSite(
-                        id, Optional.ofNullable(held.get(id)), false, !offline.contains(id)))
+            .map(id ->
+                new BackupRotation.RemoteSite(
+                    id, Optional.ofNullable(held.get(id)), false, !offline.contains(id)))
             .toList();
     return rotation.recipients(newest, BYTES, branches, new BackupClockReadings(now, now, now));
   }

@@ -297,11 +297,10 @@ class ClusterBackupServiceTest {
 
     restart(Optional.of(home.resolve("drive")));
     await()
-        .untilAsserted(
-            () -> {
-              rounds(1);
-              assertAll(BackupState.SAFE);
-            });
+        .untilAsserted(() -> {
+          rounds(1);
+          assertAll(BackupState.SAFE);
+        });
 
     assertThat(drive.files()).isEqualTo(before);
   }
@@ -311,19 +310,17 @@ class ClusterBackupServiceTest {
     Path drive = home.resolve("drive");
     restart(Optional.of(drive));
     await()
-        .untilAsserted(
-            () -> {
-              rounds(1);
-              assertThat(problems()).containsExactly("BACKUP_FAILED head office");
-            });
+        .untilAsserted(() -> {
+          rounds(1);
+          assertThat(problems()).containsExactly("BACKUP_FAILED head office");
+        });
 
     Files.createDirectory(drive);
     await()
-        .untilAsserted(
-            () -> {
-              rounds(7);
-              assertAll(BackupState.SAFE);
-            });
+        .untilAsserted(() -> {
+          rounds(7);
+          assertAll(BackupState.SAFE);
+        });
     assertThat(new BackupDirectory(drive).list()).hasSize(1);
     assertThat(headOffice().keptAt())
         .as("the directory is on the same disk")

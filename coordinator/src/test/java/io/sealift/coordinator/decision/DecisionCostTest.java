@@ -73,7 +73,7 @@ class DecisionCostTest {
    * A cluster with waiting and running targets, further regions that each have a copy with a rate
    * limit and a stack, and as many regions without work. Each running target has another account.
    */
-  private static final class Size {
+  static final class Size {
     final FakeRegions cluster;
     final Image source;
     final int waiting;
@@ -283,12 +283,11 @@ class DecisionCostTest {
   /** Returns the median, because a few decisions also do the work that is due every 10 s. */
   private long bytes(Size size, Consumer<Size> decision) {
     return LongStream.range(0, ROUNDS)
-        .map(
-            round -> {
-              long before = threads.getCurrentThreadAllocatedBytes();
-              decision.accept(size);
-              return threads.getCurrentThreadAllocatedBytes() - before;
-            })
+        .map(round -> {
+          long before = threads.getCurrentThreadAllocatedBytes();
+          decision.accept(size);
+          return threads.getCurrentThreadAllocatedBytes() - before;
+        })
         .sorted()
         .skip(ROUNDS / 2)
         .findFirst()

@@ -89,15 +89,12 @@ public final class EcsCommands {
   }
 
   private static String action(Command command) {
-    if (command instanceof SubmitCopy copy) {
-      return copy.request().imageId().isPresent() ? "CopyImage" : "CopySnapshot";
-    } else if (command instanceof CancelCopy) {
-      return "CancelCopyImage";
-    } else if (command instanceof ModifyImage) {
-      return "ModifyImageAttribute";
-    } else if (command instanceof ShareImage) {
-      return "ModifyImageSharePermission";
-    }
-    return command.getClass().getSimpleName();
+    return switch (command) {
+      case SubmitCopy copy -> copy.request().imageId().isPresent() ? "CopyImage" : "CopySnapshot";
+      case CancelCopy _ -> "CancelCopyImage";
+      case ModifyImage _ -> "ModifyImageAttribute";
+      case ShareImage _ -> "ModifyImageSharePermission";
+      default -> command.getClass().getSimpleName();
+    };
   }
 }

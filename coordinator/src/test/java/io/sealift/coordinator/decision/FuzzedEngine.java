@@ -131,10 +131,9 @@ public final class FuzzedEngine {
   /** Prefers the honest report of the same task and type. */
   private static Moment momentOf(ReportMessage report) {
     return HISTORY.stream()
-        .filter(
-            moment ->
-                report instanceof ReportMessage.AttemptReport given
-                    && given.head().taskId().equals(moment.report().head().taskId()))
+        .filter(moment ->
+            report instanceof ReportMessage.AttemptReport given
+                && given.head().taskId().equals(moment.report().head().taskId()))
         .max(Comparator.comparing(moment -> moment.report().getClass() == report.getClass()))
         .orElseGet(FuzzedEngine::afterTheCopy);
   }

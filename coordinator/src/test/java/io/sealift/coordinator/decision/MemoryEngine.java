@@ -215,7 +215,7 @@ public final class MemoryEngine {
             .filter(each -> each.head().taskId().equals(task.head().taskId()))
             .toList();
     cluster.tasks.removeAll(attempts);
-    return attempts.get(attempts.size() - 1);
+    return attempts.getLast();
   }
 
   /** Removes all jobs from the journal, and returns them as records of the archive. */

@@ -97,13 +97,12 @@ public final class TestName {
       for (int turn = 0; turn < 2; turn++) {
         cluster.state.regions().stream()
             .filter(region -> !down.contains(region))
-            .forEach(
-                region ->
-                    cluster
-                        .decider()
-                        .agentRegistered(
-                            TestAgents.agent("agent-" + region, region, 4, 4, cluster.now),
-                            cluster.now));
+            .forEach(region ->
+                cluster
+                    .decider()
+                    .agentRegistered(
+                        TestAgents.agent("agent-" + region, region, 4, 4, cluster.now),
+                        cluster.now));
         cluster.pass(Duration.ZERO);
       }
     } while (performOne());
@@ -112,15 +111,13 @@ public final class TestName {
   private boolean performOne() {
     Optional<TaskMessage> next =
         cluster.tasks.stream()
-            .filter(
-                task ->
-                    !down.contains(task.head().region()) && !slow.contains(task.head().region()))
+            .filter(task ->
+                !down.contains(task.head().region()) && !slow.contains(task.head().region()))
             .findFirst();
-    next.ifPresent(
-        task -> {
-          cluster.tasks.remove(task);
-          stores.perform(task);
-        });
+    next.ifPresent(task -> {
+      cluster.tasks.remove(task);
+      stores.perform(task);
+    });
     return next.isPresent();
   }
 

@@ -49,9 +49,8 @@ public final class TestPublisher {
   private static byte[] fields(byte[]... fields) {
     return joined(
         Stream.of(fields)
-            .map(
-                field ->
-                    ByteBuffer.allocate(4 + field.length).putInt(field.length).put(field).array())
+            .map(field ->
+                ByteBuffer.allocate(4 + field.length).putInt(field.length).put(field).array())
             .toArray(byte[][]::new));
   }
 

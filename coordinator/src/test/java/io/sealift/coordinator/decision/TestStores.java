@@ -147,11 +147,9 @@ public final class TestStores {
     }
     revocations
         .getOrDefault(head.region(), List.of())
-        .forEach(
-            list ->
-                reports.add(
-                    new ReportMessage.RevocationsSeen(
-                        AGENT, head.region(), list, Optional.empty())));
+        .forEach(list ->
+            reports.add(
+                new ReportMessage.RevocationsSeen(AGENT, head.region(), list, Optional.empty())));
     reports.add(new ReportMessage.ManifestsRead(head, attempt, AGENT, last));
     return reports;
   }

@@ -110,17 +110,11 @@ class UplinkTest {
     assertThat(inBackground()).containsExactly(WEST);
     assertThat(
             Stream.of(SOUTH, WEST)
-                .map(
-                    region ->
-                        jobs.job(cluster.state, ACME, copyTo(region).jobId(), cluster.now)
-                            .orElseThrow())
-                .map(
-                    job ->
-                        job.targets()
-                            .get(0)
-                            .waitingReason()
-                            .map(why -> why.code().text())
-                            .orElse("")))
+                .map(region ->
+                    jobs.job(cluster.state, ACME, copyTo(region).jobId(), cluster.now)
+                        .orElseThrow())
+                .map(job ->
+                    job.targets().get(0).waitingReason().map(why -> why.code().text()).orElse("")))
         .containsExactly("", "UPLINK_BUSY");
   }
 

@@ -57,10 +57,8 @@ class YearSimulationIT {
   private final Random random = new Random(Long.getLong("sealift.simulation.seed", 66));
   private final List<Site> sites =
       IntStream.range(0, 30)
-          .mapToObj(
-              i ->
-                  new Site(
-                      new RegionId("shop-" + i), List.of(0.4, 1.0, 4.0, 30.0, 30.0).get(i % 5)))
+          .mapToObj(i ->
+              new Site(new RegionId("shop-" + i), List.of(0.4, 1.0, 4.0, 30.0, 30.0).get(i % 5)))
           .toList();
   private final FakeRegions cluster =
       new FakeRegions(
@@ -155,13 +153,11 @@ class YearSimulationIT {
     cluster.journal.clear();
     cluster.events.clear();
     Stream.concat(Stream.of(NORTH), sites.stream().filter(this::isUp).map(site -> site.region))
-        .forEach(
-            region ->
-                cluster
-                    .decider()
-                    .agentRegistered(
-                        TestAgents.agent("agent-" + region, region, 4, 4, cluster.now),
-                        cluster.now));
+        .forEach(region ->
+            cluster
+                .decider()
+                .agentRegistered(
+                    TestAgents.agent("agent-" + region, region, 4, 4, cluster.now), cluster.now));
     for (Site site : sites) {
       // Only a site with work saves up for its next segment.
       boolean isBusy =
@@ -175,13 +171,12 @@ class YearSimulationIT {
   private void work() {
     List<TaskMessage> done;
     do {
-      cluster.tasks.removeIf(
-          task ->
-              cluster
-                  .state
-                  .task(task.head().taskId())
-                  .filter(open -> open.dispatch() == task.head().dispatch())
-                  .isEmpty());
+      cluster.tasks.removeIf(task ->
+          cluster
+              .state
+              .task(task.head().taskId())
+              .filter(open -> open.dispatch() == task.head().dispatch())
+              .isEmpty());
       List<TaskMessage> next = cluster.tasks.stream().filter(this::isDone).toList();
       cluster.tasks.removeAll(next);
       List<ReportMessage> reports = new ArrayList<>();

@@ -218,17 +218,15 @@ final class BadRequestRecordTest {
 
     assertThat(audits.records())
         .singleElement()
-        .satisfies(
-            written -> {
-              assertThat(written.at("/who/account").asText()).isEqualTo("alice");
-              assertThat(written.at("/who/role").asText()).isEqualTo("OPERATOR");
-              assertThat(written.at("/what/action").asText())
-                  .isEqualTo("kafka:" + Topics.DEFAULT.copyRequests());
-              assertThat(written.at("/what/requestId").asText())
-                  .isEqualTo("sealift.copy-requests-0@7");
-              assertThat(written.path("outcome").asText()).isEqualTo("FAILED");
-              assertThat(written.path("code").asText()).isEqualTo("NOT_FOUND");
-            });
+        .satisfies(written -> {
+          assertThat(written.at("/who/account").asText()).isEqualTo("alice");
+          assertThat(written.at("/who/role").asText()).isEqualTo("OPERATOR");
+          assertThat(written.at("/what/action").asText())
+              .isEqualTo("kafka:" + Topics.DEFAULT.copyRequests());
+          assertThat(written.at("/what/requestId").asText()).isEqualTo("sealift.copy-requests-0@7");
+          assertThat(written.path("outcome").asText()).isEqualTo("FAILED");
+          assertThat(written.path("code").asText()).isEqualTo("NOT_FOUND");
+        });
   }
 
   @Test
@@ -239,12 +237,11 @@ final class BadRequestRecordTest {
 
     assertThat(audits.records())
         .singleElement()
-        .satisfies(
-            written -> {
-              assertThat(written.path("outcome").asText()).isEqualTo("DENIED");
-              assertThat(written.at("/who/account").isMissingNode()).isTrue();
-              assertThat(written.at("/who/accessKeyId").asText()).isEqualTo("ak-alice");
-            });
+        .satisfies(written -> {
+          assertThat(written.path("outcome").asText()).isEqualTo("DENIED");
+          assertThat(written.at("/who/account").isMissingNode()).isTrue();
+          assertThat(written.at("/who/accessKeyId").asText()).isEqualTo("ak-alice");
+        });
   }
 
   @Test

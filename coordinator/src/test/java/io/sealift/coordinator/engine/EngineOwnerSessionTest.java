@@ -309,9 +309,8 @@ class EngineOwnerSessionTest {
     ownership.onTopicRecreated(new TopicPartition(Topics.DEFAULT.directives(), 0));
     step();
     assertThat(journal.messages)
-        .filteredOn(
-            message ->
-                message.topic().equals(Topics.DEFAULT.directives()) && message.key().equals("j-2"))
+        .filteredOn(message ->
+            message.topic().equals(Topics.DEFAULT.directives()) && message.key().equals("j-2"))
         .as("a directive that restricts nothing, and its tombstone")
         .map(message -> message.value() == null)
         .containsExactly(false, true);

@@ -207,11 +207,10 @@ class EngineTracesTest {
 
     JobEventMessage refused = changes.events().get(0);
     assertThat(changes.causeOf(refused))
-        .hasValueSatisfying(
-            trace -> {
-              assertThat(trace.traceId()).isEqualTo(GIVEN.traceId());
-              assertThat(trace.spanId()).isNotEqualTo(GIVEN.spanId());
-            });
+        .hasValueSatisfying(trace -> {
+          assertThat(trace.traceId()).isEqualTo(GIVEN.traceId());
+          assertThat(trace.spanId()).isNotEqualTo(GIVEN.spanId());
+        });
     inputs.onAppended();
     assertThat(audits.records().get(0).at("/what/traceId").asText()).isEqualTo(GIVEN.traceId());
   }

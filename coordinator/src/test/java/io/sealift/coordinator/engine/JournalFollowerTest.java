@@ -192,17 +192,16 @@ class JournalFollowerTest {
   @Test
   void aRecordOfAnotherFormatIsRefusedBeforeItIsDecoded() {
     Map.of("1:7", "an older data format (1, not 2)", "3:7", "a newer data format (3, not 2)")
-        .forEach(
-            (header, found) -> {
-              ConsumerRecord<String, byte[]> record = record(7, "snapshot/s-1", new byte[] {'{'});
-              record
-                  .headers()
-                  .add(JournalCodec.GENERATION_HEADER, header.getBytes(StandardCharsets.UTF_8));
+        .forEach((header, found) -> {
+          ConsumerRecord<String, byte[]> record = record(7, "snapshot/s-1", new byte[] {'{'});
+          record
+              .headers()
+              .add(JournalCodec.GENERATION_HEADER, header.getBytes(StandardCharsets.UTF_8));
 
-              assertThatThrownBy(() -> follower.handle(record))
-                  .hasCauseInstanceOf(DataFormat.OtherFormatException.class)
-                  .hasMessageContaining("the journal in Kafka has %s", found);
-            });
+          assertThatThrownBy(() -> follower.handle(record))
+              .hasCauseInstanceOf(DataFormat.OtherFormatException.class)
+              .hasMessageContaining("the journal in Kafka has %s", found);
+        });
     assertThat(seen).isEmpty();
   }
 

@@ -40,10 +40,9 @@ class JournalHighWaterMarkTest {
     assertThat(again.problem(new EngineGeneration(7))).isEmpty();
     assertThat(again.problem(new EngineGeneration(8))).isEmpty();
     assertThat(again.problem(new EngineGeneration(6)))
-        .hasValueSatisfying(
-            said ->
-                assertThat(said)
-                    .contains("ends at generation 6", "has seen generation 7", file.toString()));
+        .hasValueSatisfying(said ->
+            assertThat(said)
+                .contains("ends at generation 6", "has seen generation 7", file.toString()));
   }
 
   @Test

@@ -77,11 +77,10 @@ class SpaceCheckingCommandSenderTest {
 
     shortage = Optional.of("the disk is full");
     assertThat(send(COPY).refusal())
-        .hasValueSatisfying(
-            refusal -> {
-              assertThat(refusal.code()).isEqualTo(Refusal.Code.NO_SPACE);
-              assertThat(refusal.message()).contains("the disk is full; free some space");
-            });
+        .hasValueSatisfying(refusal -> {
+          assertThat(refusal.code()).isEqualTo(Refusal.Code.NO_SPACE);
+          assertThat(refusal.message()).contains("the disk is full; free some space");
+        });
   }
 
   @Test

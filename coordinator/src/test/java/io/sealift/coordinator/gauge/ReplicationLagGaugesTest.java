@@ -137,11 +137,10 @@ class ReplicationLagGaugesTest {
   private List<String> missing() {
     gauges.refresh(NOW, List.of(), List.of());
     return registry.find(SiteMetricNames.VERSION_MISSING).gauges().stream()
-        .map(
-            gauge ->
-                Stream.of("region", "host", "image")
-                    .map(gauge.getId()::getTag)
-                    .collect(Collectors.joining("/", "", " " + (long) gauge.value())))
+        .map(gauge ->
+            Stream.of("region", "host", "image")
+                .map(gauge.getId()::getTag)
+                .collect(Collectors.joining("/", "", " " + (long) gauge.value())))
         .toList();
   }
 

@@ -73,14 +73,13 @@ class QuotaTest {
     cluster.upload(second, second.snapshots().get(0), 1);
 
     assertThat(cluster.last.events())
-        .anySatisfy(
-            event ->
-                assertThat(event.data())
-                    .containsEntry("code", "QUOTA_EXCEEDED")
-                    .containsEntry(
-                        "reason",
-                        "account acme has a quota of 8.2 KiB in region north-1, uses 8.2 KiB, and"
-                            + " needs 4.1 KiB more"));
+        .anySatisfy(event ->
+            assertThat(event.data())
+                .containsEntry("code", "QUOTA_EXCEEDED")
+                .containsEntry(
+                    "reason",
+                    "account acme has a quota of 8.2 KiB in region north-1, uses 8.2 KiB, and"
+                        + " needs 4.1 KiB more"));
     assertThat(cluster.state.find(PendingSnapshotDeletion.key(second.snapshots().get(0))))
         .isPresent();
     assertThat(cluster.again(first).state().isTerminal()).isFalse();

@@ -71,7 +71,7 @@ final class CoordinatorProblemsTest extends ProblemsFixture {
     assertThat(api.agents.answerClaim(claim, api.now.minusSeconds(1))).isEmpty();
     api.agents.recordRegistration(copy, api.now);
     Optional<Endpoint> heldAt = api.agents.answerClaim(claim, api.now).orElseThrow().heldAt();
-    var unused =
+    var _ =
         api.agents.answerClaim(
             new AgentMessage.IdClaimed(copy.agentId(), EAST, "real", claim.address(), heldAt),
             api.now);

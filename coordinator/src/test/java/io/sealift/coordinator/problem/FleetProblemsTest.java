@@ -70,9 +70,8 @@ final class FleetProblemsTest extends ProblemsFixture {
   }
 
   private void startCoordinator() {
-    api.replica.visit(
-        state ->
-            api.agents.contacts().start(state, EAST::equals, api.kafka::isUnreachable, api.now));
+    api.replica.visit(state ->
+        api.agents.contacts().start(state, EAST::equals, api.kafka::isUnreachable, api.now));
   }
 
   /** Returns all problems of this time. Resting sites are heard each minute, at different times. */
@@ -218,13 +217,12 @@ final class FleetProblemsTest extends ProblemsFixture {
     SiteContacts restored = new LiveAgents().contacts();
     Instant later = NOW.plusSeconds(100);
 
-    api.replica.visit(
-        state -> {
-          restored.start(state, EAST::equals, () -> false, NOW);
-          for (Instant at = NOW; !at.isAfter(later); at = at.plusSeconds(5)) {
-            restored.update(state, at);
-          }
-        });
+    api.replica.visit(state -> {
+      restored.start(state, EAST::equals, () -> false, NOW);
+      for (Instant at = NOW; !at.isAfter(later); at = at.plusSeconds(5)) {
+        restored.update(state, at);
+      }
+    });
 
     assertThat(restored.cutOffSince()).contains(NOW);
     assertThat(restored.of(SHOP, later)).isEqualTo(SiteContact.UNKNOWN);
@@ -249,10 +247,9 @@ final class FleetProblemsTest extends ProblemsFixture {
   @Test
   void aVersionThatAllSitesHaveLostIsOneProblem() throws Exception {
     Image gone = api.cluster.image("gone", ALICE, ImageStatus.LOST, KeyReference.DEFAULT);
-    sites.forEach(
-        site ->
-            api.cluster.put(
-                gone.withImageId(new ImageId("m-at" + sites.indexOf(site))).withRegion(site)));
+    sites.forEach(site ->
+        api.cluster.put(
+            gone.withImageId(new ImageId("m-at" + sites.indexOf(site))).withRegion(site)));
 
     assertThat(during(5)).containsExactly("IMAGES_LOST alice/east");
     assertThat(problem(ALICE_KEY, ProblemCode.IMAGES_LOST).path("remedy").toString())

@@ -59,12 +59,11 @@ public final class Receiver implements AutoCloseable {
   public List<String> events() {
     return messages.stream()
         .flatMap(message -> message.path("events").valueStream())
-        .map(
-            event ->
-                event.path("type").asText()
-                    + " "
-                    + event.at("/problem/subject").asText()
-                    + event.path("version").asText())
+        .map(event ->
+            event.path("type").asText()
+                + " "
+                + event.at("/problem/subject").asText()
+                + event.path("version").asText())
         .toList();
   }
 

@@ -41,12 +41,11 @@ class SiteDiagnosisStoreTest {
     AutoCloseable saving = next.diagnoses().persistIn(work, SystemRuntime.INSTANCE);
     assertThat(next.diagnoses().of(SOUTH, NOW.plusSeconds(999_999)).agents())
         .hasSize(8)
-        .allSatisfy(
-            agent -> {
-              assertThat(agent.at()).isEqualTo(NOW);
-              assertThat(agent.online()).isFalse();
-              assertThat(agent.log()).containsExactly("\"full?run (this)\"");
-            });
+        .allSatisfy(agent -> {
+          assertThat(agent.at()).isEqualTo(NOW);
+          assertThat(agent.online()).isFalse();
+          assertThat(agent.log()).containsExactly("\"full?run (this)\"");
+        });
 
     assertThat(next.diagnoses().zone(SOUTH)).contains("Asia/Tokyo");
     next.applyRegionRecord(Region.configured(SOUTH).removed(), NOW);

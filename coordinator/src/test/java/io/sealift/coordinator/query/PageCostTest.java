@@ -177,11 +177,10 @@ class PageCostTest {
     for (JobQuery query : List.of(byVersion(empty()), byVersion(Optional.of("web")))) {
       TestStateReader reader = new TestStateReader(state);
       long all =
-          bytesOf(
-              () -> {
-                reader.reads.clear();
-                return jobs.jobs(reader, ALICE, query, NOON);
-              });
+          bytesOf(() -> {
+            reader.reads.clear();
+            return jobs.jobs(reader, ALICE, query, NOON);
+          });
 
       assertThat(reader.reads).allSatisfy(bytes -> assertThat(bytes).isLessThan(all / 10));
     }

@@ -65,9 +65,8 @@ final class QueuePositionsTest {
 
   /** Higher priority first, then who waits longer, then by id. */
   private static Comparator<TargetCopy> order(ClusterState state) {
-    return Comparator.<TargetCopy>comparingInt(
-            target ->
-                -state.find(CopyJob.class, CopyJob.KIND + target.jobId()).orElseThrow().priority())
+    return Comparator.<TargetCopy>comparingInt(target ->
+            -state.find(CopyJob.class, CopyJob.KIND + target.jobId()).orElseThrow().priority())
         .thenComparing(target -> target.state().since())
         .thenComparing(TargetCopy::id);
   }

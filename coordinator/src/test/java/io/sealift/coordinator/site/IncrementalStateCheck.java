@@ -89,10 +89,9 @@ public final class IncrementalStateCheck {
       work.add(
           retained.wanted().stream()
               .filter(id -> retained.wants(id, region))
-              .filter(
-                  id ->
-                      !imageVersions.regionsLacking(id, List.of(region)).isEmpty()
-                          || Version.of(state, id).copyTo(region).isPresent())
+              .filter(id ->
+                  !imageVersions.regionsLacking(id, List.of(region)).isEmpty()
+                      || Version.of(state, id).copyTo(region).isPresent())
               .toList());
     }
     versions

@@ -62,9 +62,8 @@ class PilotViewTest {
     publisher.step(web.cluster.now);
     return ((ViewMessage.ViewHead) Objects.requireNonNull(topic.get("head")))
         .pages().keySet().stream()
-            .map(
-                number ->
-                    (ViewMessage.ViewPage) Objects.requireNonNull(topic.get("page/" + number)))
+            .map(number ->
+                (ViewMessage.ViewPage) Objects.requireNonNull(topic.get("page/" + number)))
             .flatMap(page -> page.images().stream())
             .map(each -> SiteImage.parse(each.image().text()).orElseThrow())
             .filter(SiteImage::latest)

@@ -133,7 +133,7 @@ class SiteViewTest {
         .flatMap(page -> page.images().stream())
         .filter(text -> text.readers().contains(reader))
         .map(this::read)
-        .sorted(Comparator.comparing(each -> each.image().version()))
+        .sorted(Comparator.comparingInt(each -> each.image().version()))
         .toList();
   }
 
@@ -249,12 +249,11 @@ class SiteViewTest {
   void aNameKeepsItsDecisionsWhenAllItsVersionsAreDeleted() {
     web.imported();
 
-    decided(
-        () -> {
-          web.run(TestName.delete("web", Optional.empty(), true));
-          web.imported();
-          web.set(TestRule.to(SOUTH));
-        });
+    decided(() -> {
+      web.run(TestName.delete("web", Optional.empty(), true));
+      web.imported();
+      web.set(TestRule.to(SOUTH));
+    });
   }
 
   @Test
@@ -283,11 +282,10 @@ class SiteViewTest {
     ImageNameRecord backup = ImageNameRecord.of(cluster.state, TestName.WEB);
     web.imported();
 
-    decided(
-        () -> {
-          put(backup);
-          put(new FinishedRestore(cluster.now.plusSeconds(1), List.of(SOUTH), 1));
-        });
+    decided(() -> {
+      put(backup);
+      put(new FinishedRestore(cluster.now.plusSeconds(1), List.of(SOUTH), 1));
+    });
   }
 
   @Test

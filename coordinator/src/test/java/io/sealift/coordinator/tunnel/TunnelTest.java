@@ -246,11 +246,10 @@ class TunnelTest {
         List.of(holder("agent-west").credentials(), TunnelCredentials.of(ApiFixture.ALICE_KEY))) {
       List<String> challenges = new ArrayList<>();
       assertRefused(
-          client(
-              (challenge, to) -> {
-                challenges.add(challenge);
-                return real.prove(challenge, TunnelTarget.KAFKA);
-              }),
+          client((challenge, to) -> {
+            challenges.add(challenge);
+            return real.prove(challenge, TunnelTarget.KAFKA);
+          }),
           BLOCK,
           "does not accept");
       assertRefused(
@@ -470,9 +469,8 @@ class TunnelTest {
     assertRefused(site, TunnelTarget.ofBroker(DEAD_PORT), "Kafka is not running");
     assertRefused(site, TunnelTarget.ofBroker(api.port), "no broker has port " + api.port);
     assertRefused(
-        client(
-            (challenge, to) ->
-                site.credentials().prove(challenge, TunnelTarget.ofBroker(DEAD_PORT))),
+        client((challenge, to) ->
+            site.credentials().prove(challenge, TunnelTarget.ofBroker(DEAD_PORT))),
         TunnelTarget.ofBroker(listener.port()),
         "does not accept");
   }

@@ -82,7 +82,7 @@ public record TransferMemoryBudget(long heapBytes, int configuredSlots) {
    * limit, so that a VM does not wait for a slow export.
    */
   public int maxReads() {
-    return (int) Math.max(1, Math.min(MAX_USER_TRANSFERS, heapBytes / 16 / ATTEMPT_BYTES));
+    return Math.clamp(heapBytes / 16 / ATTEMPT_BYTES, 1, MAX_USER_TRANSFERS);
   }
 
   /**

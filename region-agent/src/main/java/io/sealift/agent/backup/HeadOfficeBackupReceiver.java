@@ -80,9 +80,8 @@ final class HeadOfficeBackupReceiver {
               .map(BackupDirectory.StoredBackup::backup)
               .filter(backup -> isSignedByHeadOffice(backup, pinnedKey))
               .findFirst()
-              .map(
-                  backup ->
-                      new AgentMessage.HeldBackup(backup.label().state(), backup.label().at()));
+              .map(backup ->
+                  new AgentMessage.HeldBackup(backup.label().state(), backup.label().at()));
       directory.prune(lowerBoundClock.instant());
     }
   }

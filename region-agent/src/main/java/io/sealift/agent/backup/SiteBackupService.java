@@ -110,11 +110,10 @@ public final class SiteBackupService implements AutoCloseable {
     // Answer a backup request only if the key ring exists. If its disk is not mounted, the pinned
     // recovery key would wrongly seem to be missing.
     Optional<KeyRingSaved> saved =
-        copy.flatMap(
-            ringCopy ->
-                pendingRequest
-                    .getAndSet(Optional.empty())
-                    .flatMap(keys -> backUpKeyRing(ringCopy, keys)));
+        copy.flatMap(ringCopy ->
+            pendingRequest
+                .getAndSet(Optional.empty())
+                .flatMap(keys -> backUpKeyRing(ringCopy, keys)));
     Optional<PublicRecoveryKey> pinned = Optional.empty();
     Optional<String> failure = saveFailure;
     try {

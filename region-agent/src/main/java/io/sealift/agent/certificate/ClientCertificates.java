@@ -38,14 +38,12 @@ public final class ClientCertificates {
    * agent busy.
    */
   public static TrustManager trustAnyAgentKey() {
-    return new LeafCertificateChecker(
-        certificate -> {
-          if (!(certificate.getPublicKey() instanceof ECPublicKey key)
-              || key.getParams().getOrder().bitLength() != KEY_BITS) {
-            throw new CertificateException(
-                "not an agent's certificate: its key is not a P-256 key");
-          }
-        });
+    return new LeafCertificateChecker(certificate -> {
+      if (!(certificate.getPublicKey() instanceof ECPublicKey key)
+          || key.getParams().getOrder().bitLength() != KEY_BITS) {
+        throw new CertificateException("not an agent's certificate: its key is not a P-256 key");
+      }
+    });
   }
 
   /** SHA-256 of the client's certificate in this session, in hexadecimal digits. */

@@ -48,7 +48,7 @@ public final class HeadOfficeConfig {
 
   private static String parseProxy(String text) {
     try {
-      var unused = proxySettings(text).proxyFor(URI.create("https://head-office.invalid"));
+      var _ = proxySettings(text).proxyFor(URI.create("https://head-office.invalid"));
       return text;
     } catch (IOException e) {
       throw new IllegalArgumentException(
@@ -82,13 +82,12 @@ public final class HeadOfficeConfig {
         .find(URL)
         .or(() -> localCoordinator)
         .filter(url -> hasCertificate(values))
-        .map(
-            url ->
-                new TunnelClient(
-                    url,
-                    () -> Pem.certificates(authorities),
-                    proxySettings(values.find(PROXY).orElse("")),
-                    TunnelCredentials.ofSite(certificate)));
+        .map(url ->
+            new TunnelClient(
+                url,
+                () -> Pem.certificates(authorities),
+                proxySettings(values.find(PROXY).orElse("")),
+                TunnelCredentials.ofSite(certificate)));
   }
 
   /** Whether Kafka's addresses are local ports that must be forwarded to another machine. */

@@ -122,14 +122,13 @@ public final class KeyRingConfig {
         values.find(PASSWORD_COMMAND),
         values
             .find(VAULT_URL)
-            .map(
-                url ->
-                    new VaultSettings(
-                        url,
-                        values.get(VAULT_KEY),
-                        values.get(VAULT_TOKEN_FILE),
-                        values.find(VAULT_CA),
-                        values.find(VAULT_NAMESPACE))));
+            .map(url ->
+                new VaultSettings(
+                    url,
+                    values.get(VAULT_KEY),
+                    values.get(VAULT_TOKEN_FILE),
+                    values.find(VAULT_CA),
+                    values.find(VAULT_NAMESPACE))));
   }
 
   private static ConfigType<String> matching(String expectedFormat, String pattern) {

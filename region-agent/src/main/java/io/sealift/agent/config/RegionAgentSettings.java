@@ -143,7 +143,7 @@ public record RegionAgentSettings(
      */
     public static final Limits DEFAULT =
         new Limits(
-            Math.min(Math.max(Runtime.getRuntime().availableProcessors(), 2), MAX_DEFAULT_SLOTS),
+            Math.clamp(Runtime.getRuntime().availableProcessors(), 2, MAX_DEFAULT_SLOTS),
             Duration.ofSeconds(20),
             Duration.ofMinutes(10),
             Duration.ofSeconds(20),

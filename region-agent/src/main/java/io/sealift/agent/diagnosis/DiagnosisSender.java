@@ -108,11 +108,10 @@ public final class DiagnosisSender {
     if (disconnectedSince.isPresent()) {
       Instant since = disconnectedSince.get();
       if (outageCause.isPresent() || !since.plus(CHECK_INTERVAL).isAfter(stateStore.now())) {
-        stateStore.update(
-            state ->
-                state.withOfflinePeriod(
-                    new OfflinePeriod(
-                        OfflinePeriod.Cause.LINK_DOWN, since, stateStore.now(), outageCause)));
+        stateStore.update(state ->
+            state.withOfflinePeriod(
+                new OfflinePeriod(
+                    OfflinePeriod.Cause.LINK_DOWN, since, stateStore.now(), outageCause)));
       }
     }
     if (!isDisconnected) {

@@ -66,10 +66,9 @@ public record PatchTable(BlockHashes hashes, List<PatchTable.WindowLocation> win
   /** Whether the patch has a window with the same blocks and the same byte range. */
   public boolean contains(WindowLocation location) {
     return windows.stream()
-        .anyMatch(
-            window ->
-                window.range().equals(location.range())
-                    && window.blocks().toBitSet().equals(location.blocks().toBitSet()));
+        .anyMatch(window ->
+            window.range().equals(location.range())
+                && window.blocks().toBitSet().equals(location.blocks().toBitSet()));
   }
 
   /** The length of the whole file, in bytes. */
@@ -77,7 +76,7 @@ public record PatchTable(BlockHashes hashes, List<PatchTable.WindowLocation> win
     BlockSet blocks = hashes.blocks();
     return windows.isEmpty()
         ? length(blocks.geometry(), blocks.segment())
-        : windows.get(windows.size() - 1).range().end();
+        : windows.getLast().range().end();
   }
 
   byte[] encode() {
@@ -121,7 +120,7 @@ public record PatchTable(BlockHashes hashes, List<PatchTable.WindowLocation> win
       }
       if (length != 0) {
         require(dataBlocks.get(block) && length >= CONTINUES && !windowBlocks.isEmpty());
-        windowBlocks.get(windowBlocks.size() - 1).set(block);
+        windowBlocks.getLast().set(block);
       }
     }
     List<WindowLocation> windows = new ArrayList<>();

@@ -94,9 +94,7 @@ public final class SegmentDecryptor implements AutoCloseable {
     }
     return cipher
         .openTable(headBytes)
-        .orElseThrow(
-            () ->
-                new EnvelopeException(
-                    "cannot open segment %d: head was altered".formatted(segment)));
+        .orElseThrow(() ->
+            new EnvelopeException("cannot open segment %d: head was altered".formatted(segment)));
   }
 }

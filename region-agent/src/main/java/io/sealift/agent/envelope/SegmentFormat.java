@@ -68,7 +68,7 @@ final class SegmentFormat {
    */
   static long paddedLength(BlockSet blocks, long frameBytes) {
     long step = blocks.geometry().blockSizeBytes();
-    return Math.min(blocks.bytes(), (frameBytes + step - 1) / step * step);
+    return Math.min(blocks.bytes(), Math.ceilDiv(frameBytes, step) * step);
   }
 
   /**

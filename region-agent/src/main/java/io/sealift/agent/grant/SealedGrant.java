@@ -42,14 +42,13 @@ public record SealedGrant(DataKeyId sealId, byte[] encapsulation, byte[] ciphert
     }
     HPKEContextWithEncapsulation sender = senderTo(recipientPublicKey);
     byte[] ciphertext =
-        dataKey.withBytes(
-            bytes -> {
-              try {
-                return sender.seal(HpkeSuite.associatedData(ticket), bytes);
-              } catch (InvalidCipherTextException e) {
-                throw new IllegalStateException("cannot seal a grant: the cipher checked a tag", e);
-              }
-            });
+        dataKey.withBytes(bytes -> {
+          try {
+            return sender.seal(HpkeSuite.associatedData(ticket), bytes);
+          } catch (InvalidCipherTextException e) {
+            throw new IllegalStateException("cannot seal a grant: the cipher checked a tag", e);
+          }
+        });
     return new SealedGrant(sealId, sender.getEncapsulation(), ciphertext);
   }
 

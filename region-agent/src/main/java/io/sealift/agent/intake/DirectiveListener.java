@@ -145,28 +145,25 @@ public final class DirectiveListener extends AgeAwareRecordHandler {
   }
 
   private void apply(DirectiveMessage message, ConsumerRecord<?, ?> record) {
-    if (message instanceof TicketKey key) {
-      tickets.trust(key, ageOf(record));
-      recordKeyAnnouncement(key.coordinatorId());
-      Instant now = key.wallClock().orElse(key.at());
-      Instant confirmed = key.confirmed().orElse(now);
-      if (isNew(record)) {
-        timeEstimator.recordAnnouncement(now, confirmed);
-      } else {
-        timeEstimator.resume(new CoordinatorTimeEstimator.Estimate(confirmed, confirmed));
+    switch (message) {
+      case TicketKey key -> {
+        tickets.trust(key, ageOf(record));
+        recordKeyAnnouncement(key.coordinatorId());
+        Instant now = key.wallClock().orElse(key.at());
+        Instant confirmed = key.confirmed().orElse(now);
+        if (isNew(record)) {
+          timeEstimator.recordAnnouncement(now, confirmed);
+        } else {
+          timeEstimator.resume(new CoordinatorTimeEstimator.Estimate(confirmed, confirmed));
+        }
       }
-    } else if (message instanceof JobDirectives jobDirectives) {
-      directives.apply(jobDirectives);
-    } else if (message instanceof DirectiveMessage.RegionDirective regionDirective) {
-      directives.apply(regionDirective);
-    } else if (message instanceof StoreAccepted store) {
-      acceptance.apply(store);
-    } else if (message instanceof DirectiveMessage.KeyRingAccepted ring) {
-      keyDirectives.apply(ring);
-    } else if (message instanceof DirectiveMessage.KeyKnown key) {
-      keyDirectives.apply(key);
-    } else if (message instanceof RightWithdrawn withdrawn) {
-      tickets.withdraw(withdrawn.right());
+      case JobDirectives jobDirectives -> directives.apply(jobDirectives);
+      case DirectiveMessage.RegionDirective regionDirective -> directives.apply(regionDirective);
+      case StoreAccepted store -> acceptance.apply(store);
+      case DirectiveMessage.KeyRingAccepted ring -> keyDirectives.apply(ring);
+      case DirectiveMessage.KeyKnown key -> keyDirectives.apply(key);
+      case RightWithdrawn withdrawn -> tickets.withdraw(withdrawn.right());
+      default -> {}
     }
   }
 }

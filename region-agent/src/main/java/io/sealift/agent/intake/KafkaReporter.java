@@ -102,7 +102,7 @@ public final class KafkaReporter implements Reporter, AutoCloseable {
       sendAndForget(toRecord(message));
     } else if (!damageReports.contains(message)) {
       // Only queue the damage report: it may come from a host's read, which must not block.
-      boolean unused = damageReports.offer(message);
+      var _ = damageReports.offer(message);
       damageQueued.complete(true);
     }
   }
@@ -114,7 +114,7 @@ public final class KafkaReporter implements Reporter, AutoCloseable {
   public void sendDamage() throws InterruptedException {
     damageQueued = new CompletableFuture<>();
     if (damageReports.isEmpty()) {
-      boolean unused = time.awaitDone(damageQueued, Duration.ofMinutes(1));
+      var _ = time.awaitDone(damageQueued, Duration.ofMinutes(1));
     }
     Optional.ofNullable(damageReports.poll()).map(this::toRecord).ifPresent(this::sendAndForget);
   }
@@ -192,7 +192,7 @@ public final class KafkaReporter implements Reporter, AutoCloseable {
         new ProducerRecord<>(
             agentsTopic, "diagnosis/" + report.agentId(), agentCodec.encode(report));
     try {
-      var unused = time.get(producer.send(record), PUBLISH_TIMEOUT);
+      var _ = time.get(producer.send(record), PUBLISH_TIMEOUT);
       return true;
     } catch (ExecutionException | TimeoutException e) {
       return false;
@@ -234,7 +234,7 @@ public final class KafkaReporter implements Reporter, AutoCloseable {
     if (isClosed) {
       return; // Maintenance can outlast the agent's stop. The next start reports these facts again.
     }
-    var unused =
+    var _ =
         producer
             .send(record)
             .whenComplete((metadata, error) -> onSendCompleted(record.topic(), error));
@@ -259,7 +259,7 @@ public final class KafkaReporter implements Reporter, AutoCloseable {
   private void sendAndWait(ProducerRecord<String, byte[]> record) throws ReportFailedException {
     idleState.wake();
     try {
-      var unused = time.get(producer.send(record), PUBLISH_TIMEOUT);
+      var _ = time.get(producer.send(record), PUBLISH_TIMEOUT);
     } catch (ExecutionException | TimeoutException e) {
       throw new ReportFailedException(
           "cannot report to %s: %s".formatted(record.topic(), e.getMessage()), e);

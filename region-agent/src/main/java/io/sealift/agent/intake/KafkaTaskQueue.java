@@ -124,12 +124,11 @@ final class KafkaTaskQueue implements TaskQueue {
       pollsWithoutFetch = 0;
       stallReason =
           KafkaFeatureCheck.findProblem(kafka)
-              .or(
-                  () ->
-                      Optional.of(
-                          "Kafka assigns no partition to the share group; check that its topics"
-                              + " __consumer_offsets and __share_group_state exist, and need no"
-                              + " more replicas than there are brokers"));
+              .or(() ->
+                  Optional.of(
+                      "Kafka assigns no partition to the share group; check that its topics"
+                          + " __consumer_offsets and __share_group_state exist, and need no"
+                          + " more replicas than there are brokers"));
     }
     return stallReason;
   }

@@ -112,7 +112,7 @@ public final class DataKeyCache<N> implements AutoCloseable {
 
   private Optional<DataKey> await(CompletableFuture<Optional<DataKey>> copy) {
     try {
-      boolean unused = clock.awaitDone(copy, MAX_WAIT);
+      var _ = clock.awaitDone(copy, MAX_WAIT);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

@@ -87,9 +87,8 @@ public final class MonitoredKms implements Kms {
         sleeper);
     // Register each timer at zero, or monitoring would miss its first increase.
     for (String operation : List.of("generate", "unwrap", "change", "list")) {
-      OUTCOMES.forEach(
-          outcome ->
-              meters.timer(MetricNames.KMS_CALLS, "operation", operation, "outcome", outcome));
+      OUTCOMES.forEach(outcome ->
+          meters.timer(MetricNames.KMS_CALLS, "operation", operation, "outcome", outcome));
     }
   }
 

@@ -146,10 +146,8 @@ public final class LinkProbeScheduler implements AutoCloseable {
   private boolean hasBadBlockPort(AgentRegistered agent) {
     return Optional.ofNullable(results.get(agent.region()))
         .map(Result::probe)
-        .filter(
-            lastResult ->
-                lastResult.problem().isPresent()
-                    && lastResult.address().equals(agent.blockEndpoint()))
+        .filter(lastResult ->
+            lastResult.problem().isPresent() && lastResult.address().equals(agent.blockEndpoint()))
         .isPresent();
   }
 
@@ -171,12 +169,11 @@ public final class LinkProbeScheduler implements AutoCloseable {
         .forEach(region -> candidatesByRegion.put(region, sources.candidates(region)));
     candidatesByRegion.values().removeIf(List::isEmpty);
     results.keySet().retainAll(candidatesByRegion.keySet());
-    candidatesByRegion.forEach(
-        (region, agents) -> {
-          if (isDue(results.get(region), agents, isResting) && runningProbes.add(region)) {
-            executor.execute(() -> probe(region, agents, probe));
-          }
-        });
+    candidatesByRegion.forEach((region, agents) -> {
+      if (isDue(results.get(region), agents, isResting) && runningProbes.add(region)) {
+        executor.execute(() -> probe(region, agents, probe));
+      }
+    });
 
     List<LinkProbeResult> links =
         results.values().stream()
@@ -220,13 +217,9 @@ public final class LinkProbeScheduler implements AutoCloseable {
       @Nullable Result lastResult, List<AgentRegistered> agents, boolean isResting) {
     return lastResult == null
         || agents.stream()
-            .noneMatch(
-                agent ->
-                    agent.certificateSha256().equals(lastResult.probe().certificateSha256())
-                        && agent
-                            .controlEndpoint()
-                            .host()
-                            .equals(lastResult.probe().address().host()))
+            .noneMatch(agent ->
+                agent.certificateSha256().equals(lastResult.probe().certificateSha256())
+                    && agent.controlEndpoint().host().equals(lastResult.probe().address().host()))
         || !lastResult
             .at()
             .plus(interval(lastResult, isResting))

@@ -98,10 +98,8 @@ public record PortProbe(Function<AgentRegistered, AgentDialers> dialers) {
         agent.region(),
         agent.certificateSha256(),
         endpoint,
-        fault.map(
-            pathFault ->
-                new UntrustedText(
-                    pathFault.isHidden() ? pathFault.toString() : pathFault.finding())),
+        fault.map(pathFault ->
+            new UntrustedText(pathFault.isHidden() ? pathFault.toString() : pathFault.finding())),
         TimeUnit.NANOSECONDS.toMicros(open.map(DialedConnection::roundTripNanos).orElse(0L)),
         Optional.empty(),
         open.flatMap(connection -> connection.route().tunnel()).map(ignored -> true));

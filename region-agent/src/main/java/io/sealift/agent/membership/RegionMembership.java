@@ -104,13 +104,12 @@ public final class RegionMembership {
     if (refusal.isPresent()) {
       throw new StoreException(FailureCode.STORE_FAILED, refusal.get());
     }
-    singleAgentReason.ifPresent(
-        reason ->
-            LOGGER
-                .atWarn()
-                .addKeyValue("region", self.region())
-                .addKeyValue("reason", reason)
-                .log("this region can have only one agent"));
+    singleAgentReason.ifPresent(reason ->
+        LOGGER
+            .atWarn()
+            .addKeyValue("region", self.region())
+            .addKeyValue("reason", reason)
+            .log("this region can have only one agent"));
   }
 
   /**
@@ -128,16 +127,14 @@ public final class RegionMembership {
   }
 
   private Optional<String> singleAgentConflict(Predicate<AgentId> takesPrecedence) {
-    return singleAgentReason.flatMap(
-        reason ->
-            sources.liveAgents(self.region()).stream()
-                .map(AgentRegistered::agentId)
-                .filter(other -> !other.equals(self.agentId()))
-                .filter(takesPrecedence)
-                .findFirst()
-                .map(
-                    other ->
-                        "region %s can have only one agent: %s; stop agent %s first"
-                            .formatted(self.region(), reason, other)));
+    return singleAgentReason.flatMap(reason ->
+        sources.liveAgents(self.region()).stream()
+            .map(AgentRegistered::agentId)
+            .filter(other -> !other.equals(self.agentId()))
+            .filter(takesPrecedence)
+            .findFirst()
+            .map(other ->
+                "region %s can have only one agent: %s; stop agent %s first"
+                    .formatted(self.region(), reason, other)));
   }
 }

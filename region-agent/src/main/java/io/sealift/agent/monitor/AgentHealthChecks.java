@@ -52,15 +52,13 @@ public record AgentHealthChecks(RegionAgentSettings settings) implements Machine
   @Override
   public void startMachineChecks(CheckRunner checks, Instant now) {
     directories()
-        .forEach(
-            (directory, reserve) ->
-                checks.start("disk", directory, () -> MachineChecks.checkDisk(directory, reserve)));
+        .forEach((directory, reserve) ->
+            checks.start("disk", directory, () -> MachineChecks.checkDisk(directory, reserve)));
     settings
         .kafka()
         .clientCertificate()
-        .ifPresent(
-            file ->
-                checks.start("certificate", file, () -> MachineChecks.checkCertificate(file, now)));
+        .ifPresent(file ->
+            checks.start("certificate", file, () -> MachineChecks.checkCertificate(file, now)));
   }
 
   /** Starts the checks of Kafka, and then of the agents that the site fetches from. */
@@ -95,18 +93,15 @@ public record AgentHealthChecks(RegionAgentSettings settings) implements Machine
    */
   public CheckResult readiness(Optional<String> whyNotReady) {
     return whyNotReady
-        .map(
-            reason ->
-                CheckResult.failed(
-                    "ready",
-                    "agent %s takes no work: %s".formatted(settings.agentId(), reason),
-                    "fix this cause; the agent's service then continues by itself"))
-        .orElseGet(
-            () ->
-                CheckResult.ok(
-                    "ready",
-                    "agent %s has its store, its keys and the cluster"
-                        .formatted(settings.agentId())));
+        .map(reason ->
+            CheckResult.failed(
+                "ready",
+                "agent %s takes no work: %s".formatted(settings.agentId(), reason),
+                "fix this cause; the agent's service then continues by itself"))
+        .orElseGet(() ->
+            CheckResult.ok(
+                "ready",
+                "agent %s has its store, its keys and the cluster".formatted(settings.agentId())));
   }
 
   /**

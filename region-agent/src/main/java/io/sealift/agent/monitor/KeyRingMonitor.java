@@ -92,7 +92,7 @@ public final class KeyRingMonitor implements AutoCloseable {
       if (isRingAccepted) {
         break;
       }
-      boolean unused = runtime.awaitDone(keyDirectives.ringDecision(), OFFER_INTERVAL);
+      var _ = runtime.awaitDone(keyDirectives.ringDecision(), OFFER_INTERVAL);
     }
     timer.repeat(CHECK_INTERVAL, CHECK_INTERVAL, this::checkAndReport);
   }
@@ -149,12 +149,11 @@ public final class KeyRingMonitor implements AutoCloseable {
         report
             .problem()
             .map(UntrustedText::text)
-            .or(
-                () ->
-                    report
-                        .ring()
-                        .filter(differences -> !differences.missing().isEmpty())
-                        .map(differences -> "it lacks keys or versions that the journal knows"));
+            .or(() ->
+                report
+                    .ring()
+                    .filter(differences -> !differences.missing().isEmpty())
+                    .map(differences -> "it lacks keys or versions that the journal knows"));
     checkCount++;
     if (problem.isPresent()
         || !report.equals(lastReport)

@@ -85,14 +85,13 @@ final class FingerprintCache implements AutoCloseable {
     }
     int[] numbers = diskHashes.dataBlocks(segment).numbers();
     byte[] record = read(segment);
-    fingerprints.forEach(
-        (block, encoded) ->
-            System.arraycopy(
-                encoded,
-                0,
-                record,
-                Arrays.binarySearch(numbers, block) * bytesPerBlock,
-                bytesPerBlock));
+    fingerprints.forEach((block, encoded) ->
+        System.arraycopy(
+            encoded,
+            0,
+            record,
+            Arrays.binarySearch(numbers, block) * bytesPerBlock,
+            bytesPerBlock));
     file.get().write(position(segment), record);
   }
 

@@ -169,7 +169,7 @@ final class FingerprintExchanges implements AutoCloseable {
 
   /** Keeps an exchange from expiring while its patch is being made. */
   void touch(PatchService.VersionPair pair) {
-    var unused = entries.getIfPresent(pair);
+    var _ = entries.getIfPresent(pair);
   }
 
   void remove(PatchService.VersionPair pair) {

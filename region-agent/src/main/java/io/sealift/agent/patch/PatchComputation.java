@@ -217,10 +217,7 @@ final class PatchComputation {
         byte[] fingerprints = baseFingerprints.read(blocks.segment());
         // Borrow from the buffer pool only as a semaphore, to limit how many processors all patches
         // use together.
-        dependencies
-            .pool()
-            .lenderFor(stop)
-            .lend(unused -> table.add(blocks, fingerprints, base, stop));
+        dependencies.pool().lenderFor(stop).lend(_ -> table.add(blocks, fingerprints, base, stop));
         Optional<BlockHashes> hashes = base.hashes(blocks.segment());
         if (hashes.isPresent()) {
           // A damaged segment of the newer disk must fail only its own patch file.

@@ -77,8 +77,7 @@ final class PatchQueue {
       notifyAll();
     }
     if (future != null) {
-      var unused =
-          problem.map(future::completeExceptionally).orElseGet(() -> future.complete(null));
+      var _ = problem.map(future::completeExceptionally).orElseGet(() -> future.complete(null));
     }
   }
 

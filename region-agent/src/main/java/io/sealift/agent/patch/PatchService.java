@@ -190,18 +190,16 @@ public final class PatchService implements AutoCloseable {
       throws FailureException {
     return ticket
         .older()
-        .orElseThrow(
-            () ->
-                new FailureException(FailureCode.UNSUPPORTED, "the ticket names no older version"));
+        .orElseThrow(() ->
+            new FailureException(FailureCode.UNSUPPORTED, "the ticket names no older version"));
   }
 
   private static SnapshotId baseAtSource(TransferTicket.Pull ticket) throws FailureException {
     return patchBase(ticket)
         .atSource()
-        .orElseThrow(
-            () ->
-                new FailureException(
-                    FailureCode.UNSUPPORTED, "the ticket names no older version here"));
+        .orElseThrow(() ->
+            new FailureException(
+                FailureCode.UNSUPPORTED, "the ticket names no older version here"));
   }
 
   /**
@@ -209,11 +207,10 @@ public final class PatchService implements AutoCloseable {
    * second.
    */
   public void checkForHangs(Duration hangTimeout) {
-    computations.forEach(
-        (pair, computation) -> {
-          computation.checkForHang(hangTimeout);
-          exchanges.touch(pair);
-        });
+    computations.forEach((pair, computation) -> {
+      computation.checkForHang(hangTimeout);
+      exchanges.touch(pair);
+    });
     exchanges.evictExpired();
   }
 
@@ -222,11 +219,10 @@ public final class PatchService implements AutoCloseable {
   public void close() {
     computations
         .values()
-        .forEach(
-            computation ->
-                computation
-                    .queue()
-                    .fail(new FailureException(FailureCode.AGENT_STOPPING, "the agent stops")));
+        .forEach(computation ->
+            computation
+                .queue()
+                .fail(new FailureException(FailureCode.AGENT_STOPPING, "the agent stops")));
     exchanges.close();
   }
 }

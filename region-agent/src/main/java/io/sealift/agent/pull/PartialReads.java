@@ -77,10 +77,9 @@ final class PartialReads {
             .orElse(Long.MAX_VALUE);
     return neededRanges.stream()
         .filter(range -> range.end() > currentRange.first() && range.first() < end)
-        .map(
-            range ->
-                new ByteRange(
-                    Math.max(currentRange.first(), range.first()), Math.min(end, range.end())))
+        .map(range ->
+            new ByteRange(
+                Math.max(currentRange.first(), range.first()), Math.min(end, range.end())))
         .limit(BlockClient.RangeRequest.MAX_RANGES)
         .toList();
   }

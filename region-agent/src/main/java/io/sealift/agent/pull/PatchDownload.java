@@ -260,15 +260,14 @@ public final class PatchDownload implements AutoCloseable {
     SegmentDownloader.SegmentRequest request = downloader.request();
     downloader.rateLimiter().acquireForRead(reply.answer().length);
     Optional<byte[]> question =
-        downloader.callSource(
-            agent ->
-                controlClient.exchangeFingerprints(
-                    agent,
-                    request.source().snapshotId(),
-                    request.ticket(),
-                    reply,
-                    context.trace(),
-                    context));
+        downloader.callSource(agent ->
+            controlClient.exchangeFingerprints(
+                agent,
+                request.source().snapshotId(),
+                request.ticket(),
+                reply,
+                context.trace(),
+                context));
     downloader.receivedBytes().addAndGet(reply.answer().length);
     return question;
   }

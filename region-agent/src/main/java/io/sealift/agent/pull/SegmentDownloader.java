@@ -377,11 +377,10 @@ public final class SegmentDownloader implements AutoCloseable {
         sources.links().partialReads().rangesToRequest(file, neededRanges, range);
     var rangeRequest = new BlockClient.RangeRequest(file.path(), ranges, request.ticket());
     SegmentResponseBody newBody =
-        callSource(
-            agent -> {
-              servingAgent = agent.qualifiedId();
-              return sources.blocks().pull(agent, rangeRequest, stop);
-            });
+        callSource(agent -> {
+          servingAgent = agent.qualifiedId();
+          return sources.blocks().pull(agent, rangeRequest, stop);
+        });
     body = newBody;
     timer.lap(StageTimer.Stage.SOURCE);
     return newBody;

@@ -74,7 +74,7 @@ public final class RateLimiter {
       }
       stop.check();
       try {
-        var unused =
+        var _ =
             time.await(
                 changed::await,
                 Duration.ofNanos(Math.min(waitNanos, StopSignal.CHECK_INTERVAL.toNanos())));

@@ -128,8 +128,7 @@ public final class SendRateLimiter {
   private synchronized void schedule(Scheduler scheduler) {
     isScheduled = !waiting.isEmpty();
     if (isScheduled) {
-      long delayNanos =
-          Math.max(0, Math.min(MAX_PAUSE_NANOS, nextFreeNanos - nanoTime.getAsLong()));
+      long delayNanos = Math.clamp(nextFreeNanos - nanoTime.getAsLong(), 0, MAX_PAUSE_NANOS);
       scheduler.after(delayNanos, () -> grantNext(scheduler));
     }
   }

@@ -87,36 +87,30 @@ public abstract class AgentHttpServer {
    */
   final void serve(
       Handler<HttpConnection> connectionHandler, Handler<HttpServerRequest> requestHandler) {
-    server.connectionHandler(
-        connection -> {
-          ConnectionGuard.installHandlers(connection);
-          connectionHandler.handle(connection);
-        });
-    server.requestHandler(
-        request -> {
-          ConnectionGuard.GuardedConnection connection = ConnectionGuard.connectionOf(request);
-          // If the connection may send no more requests, close it without a response, because the
-          // block port would have to sign an error response.
-          if (!connection.admitsRequest()) {
-            connection.abort();
-            return;
-          }
-          connection.requestReceived();
-          limitBuffersOfTunnel(connection.channel());
-          request.response().endHandler(ignored -> connection.responseSent());
-          if (request.headers().contains(ReleaseHeader.NAME)) {
-            // Set the release header last, because building an error response clears the headers.
-            request
-                .response()
-                .headersEndHandler(
-                    ignored ->
-                        request
-                            .response()
-                            .headers()
-                            .set(ReleaseHeader.NAME, ReleaseHeader.CURRENT_VALUE));
-          }
-          requestHandler.handle(request);
-        });
+    server.connectionHandler(connection -> {
+      ConnectionGuard.installHandlers(connection);
+      connectionHandler.handle(connection);
+    });
+    server.requestHandler(request -> {
+      ConnectionGuard.GuardedConnection connection = ConnectionGuard.connectionOf(request);
+      // If the connection may send no more requests, close it without a response, because the
+      // block port would have to sign an error response.
+      if (!connection.admitsRequest()) {
+        connection.abort();
+        return;
+      }
+      connection.requestReceived();
+      limitBuffersOfTunnel(connection.channel());
+      request.response().endHandler(ignored -> connection.responseSent());
+      if (request.headers().contains(ReleaseHeader.NAME)) {
+        // Set the release header last, because building an error response clears the headers.
+        request
+            .response()
+            .headersEndHandler(ignored ->
+                request.response().headers().set(ReleaseHeader.NAME, ReleaseHeader.CURRENT_VALUE));
+      }
+      requestHandler.handle(request);
+    });
   }
 
   /** Starts to listen. Returns the port, which is a free one if 0 was given. */

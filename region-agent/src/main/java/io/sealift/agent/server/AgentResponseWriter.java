@@ -59,10 +59,7 @@ final class AgentResponseWriter {
   /** Ends a response that was streamed through the encrypted {@link SealedChannel}. */
   void endSealed() {
     if (!request.response().closed()) {
-      request
-          .response()
-          .end()
-          .onComplete(ended -> context.runOnContext(unused -> discardRequestBody()));
+      request.response().end().onComplete(_ -> context.runOnContext(_ -> discardRequestBody()));
     }
   }
 
@@ -100,33 +97,35 @@ final class AgentResponseWriter {
   }
 
   private void sendError(Throwable error) {
-    if (error instanceof HttpRefusalException refusal) {
-      refuse(refusal);
-    } else if (error instanceof RefusedException refused) {
-      String body = StrictJson.text(ErrorJson.of(refused.refusal(), trace.traceId()));
-      end(refused.refusal().code().status(), "application/json", body);
-    } else if (error instanceof KmsException kmsFailure) {
-      refuse(403, kmsFailure.code(), kmsFailure);
-    } else if (error instanceof StoreException storeFailure) {
-      switch (storeFailure.code()) {
-        case SOURCE_CORRUPT -> refuse(422, storeFailure.code(), storeFailure);
-        case STORE_UNAVAILABLE -> refuse(502, storeFailure.code(), storeFailure);
-        case SOURCE_GONE -> refuse(new HttpRefusalException(404, message(storeFailure)));
-        case NEEDS_UPGRADE ->
-            refuse(
-                new HttpRefusalException(NewerReleaseException.HTTP_STATUS, message(storeFailure)));
-        case NO_SPACE -> refuse(new HttpRefusalException(507, message(storeFailure)));
-        default -> refuse(new HttpRefusalException(500, message(storeFailure)));
+    switch (error) {
+      case HttpRefusalException refusal -> refuse(refusal);
+      case RefusedException refused -> {
+        String body = StrictJson.text(ErrorJson.of(refused.refusal(), trace.traceId()));
+        end(refused.refusal().code().status(), "application/json", body);
       }
-    } else if (error instanceof EnvelopeException) {
-      refuse(new HttpRefusalException(500, message(error)));
-    } else if (error instanceof FailureException failure) {
-      refuse(new HttpRefusalException(status(failure.code()), message(error)));
-    } else if (error instanceof ReportFailedException) {
-      refuse(new HttpRefusalException(503, "the segment could not be reported"));
-    } else {
-      LOGGER.atError().addKeyValue("path", request.path()).setCause(error).log("request failed");
-      end(500, "text/plain; charset=utf-8", "internal error\n");
+      case KmsException kmsFailure -> refuse(403, kmsFailure.code(), kmsFailure);
+      case StoreException storeFailure -> {
+        switch (storeFailure.code()) {
+          case SOURCE_CORRUPT -> refuse(422, storeFailure.code(), storeFailure);
+          case STORE_UNAVAILABLE -> refuse(502, storeFailure.code(), storeFailure);
+          case SOURCE_GONE -> refuse(new HttpRefusalException(404, message(storeFailure)));
+          case NEEDS_UPGRADE ->
+              refuse(
+                  new HttpRefusalException(
+                      NewerReleaseException.HTTP_STATUS, message(storeFailure)));
+          case NO_SPACE -> refuse(new HttpRefusalException(507, message(storeFailure)));
+          default -> refuse(new HttpRefusalException(500, message(storeFailure)));
+        }
+      }
+      case EnvelopeException _ -> refuse(new HttpRefusalException(500, message(error)));
+      case FailureException failure ->
+          refuse(new HttpRefusalException(status(failure.code()), message(error)));
+      case ReportFailedException _ ->
+          refuse(new HttpRefusalException(503, "the segment could not be reported"));
+      default -> {
+        LOGGER.atError().addKeyValue("path", request.path()).setCause(error).log("request failed");
+        end(500, "text/plain; charset=utf-8", "internal error\n");
+      }
     }
   }
 
@@ -174,7 +173,7 @@ final class AgentResponseWriter {
     if (!request.isEnded()) {
       response.putHeader(HttpHeaders.CONNECTION, "close");
     }
-    response.end(body).onComplete(ended -> context.runOnContext(unused -> discardRequestBody()));
+    response.end(body).onComplete(_ -> context.runOnContext(_ -> discardRequestBody()));
   }
 
   // Drains the unread request body before closing. Closing at once would reset the connection while

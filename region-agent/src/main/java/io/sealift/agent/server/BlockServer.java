@@ -117,9 +117,8 @@ public final class BlockServer extends AgentHttpServer {
     responseAction
         .onSuccess(Runnable::run)
         // Send the error from a worker thread, because signing it would block the event loop.
-        .onFailure(
-            error ->
-                vertx.executeBlocking(Executors.callable(() -> refuse(request, error)), false));
+        .onFailure(error ->
+            vertx.executeBlocking(Executors.callable(() -> refuse(request, error)), false));
   }
 
   /** Validates and authorizes the request, and returns an action that sends the response. */
@@ -200,7 +199,7 @@ public final class BlockServer extends AgentHttpServer {
     }
     return () -> {
       if (!request.response().closed()) {
-        var unused = partialContent(request, range, length);
+        var _ = partialContent(request, range, length);
         TrafficShaper.sendFile(request, file, range)
             .onSuccess(sent -> patchBytes.increment((double) range.length()))
             .onFailure(error -> request.connection().close());
@@ -259,7 +258,7 @@ public final class BlockServer extends AgentHttpServer {
       sendBody = sender.prepare(request, file, range, content.sendLimit().isLimited());
     }
     return () -> {
-      var unused = partialContent(request, range, file.lengthBytes());
+      var _ = partialContent(request, range, file.lengthBytes());
       sendBody.run();
     };
   }
@@ -325,13 +324,12 @@ public final class BlockServer extends AgentHttpServer {
             selection.snapshot(), selection.segment(), vertx.getOrCreateContext());
     TrafficShaper.sendFile(request, selection.file(), range)
         .onComplete(sent -> endWatch.run())
-        .onFailure(
-            error -> {
-              // Log at debug level, as clients often disconnect. noteDamage handles disk errors.
-              LOGGER.atDebug().setCause(error).log("segment was not sent to its end");
-              recordDamage(selection, error);
-              request.connection().close();
-            });
+        .onFailure(error -> {
+          // Log at debug level, as clients often disconnect. noteDamage handles disk errors.
+          LOGGER.atDebug().setCause(error).log("segment was not sent to its end");
+          recordDamage(selection, error);
+          request.connection().close();
+        });
   }
 
   /** Passes each segment whose {@code sendfile} hangs to {@code onHang}. Call every second. */

@@ -72,7 +72,7 @@ final class BufferedSegmentSender {
     return (int)
         (rangeBytes <= MAX_CHUNK_BYTES
             ? rangeBytes
-            : Math.max(MIN_CHUNK_BYTES, Math.min(MAX_CHUNK_BYTES, rangeBytes / CHUNKS_PER_RANGE)));
+            : Math.clamp(rangeBytes / CHUNKS_PER_RANGE, MIN_CHUNK_BYTES, MAX_CHUNK_BYTES));
   }
 
   private record RelayedResponse(
@@ -93,22 +93,20 @@ final class BufferedSegmentSender {
         // End the response only after its last bytes, because that starts the wait for the next
         // request.
         .compose(sent -> isLast ? response.end() : Future.<Void>succeededFuture())
-        .onSuccess(
-            sent -> {
-              sentBytes.increment(length);
-              if (isLast) {
-                release(relay);
-              } else {
-                send(relay, position + length);
-              }
-            })
-        .onFailure(
-            error -> {
-              // Only close the connection: the client retries, and then gets the error.
-              LOGGER.atDebug().setCause(error).log("segment was not sent to its end");
-              relay.request().connection().close();
-              release(relay);
-            });
+        .onSuccess(sent -> {
+          sentBytes.increment(length);
+          if (isLast) {
+            release(relay);
+          } else {
+            send(relay, position + length);
+          }
+        })
+        .onFailure(error -> {
+          // Only close the connection: the client retries, and then gets the error.
+          LOGGER.atDebug().setCause(error).log("segment was not sent to its end");
+          relay.request().connection().close();
+          release(relay);
+        });
   }
 
   private void release(RelayedResponse relay) {

@@ -124,10 +124,9 @@ public final class ControlServer extends AgentHttpServer {
           body -> handlers.keyTests.handle(request, body, responseWriter.trace()));
 
     } else if (HostApiHandler.matches(HostApi.GREET, request)) {
-      responseWriter.sendJsonFrom(
-          () ->
-              StrictJson.text(
-                  handlers.hosts.greet(certificateSha256).withBlockPort(blockPort.get().port())));
+      responseWriter.sendJsonFrom(() ->
+          StrictJson.text(
+              handlers.hosts.greet(certificateSha256).withBlockPort(blockPort.get().port())));
     } else if (HostApiHandler.isPost(request)) {
       respondToShortBody(
           request,

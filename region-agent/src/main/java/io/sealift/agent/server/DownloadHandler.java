@@ -25,7 +25,7 @@ public record DownloadHandler(CommittedSnapshots snapshots, AttemptMetrics metri
       throws HttpRefusalException, FailureException {
 
     try (Disk disk = openDisk(transfer.ticket(), transfer.trace())) {
-      var unused =
+      var _ =
           new SegmentSender(disk, hashes(disk, segment), Optional.empty())
               .serve(channel, transfer.mode(), meter());
     }

@@ -97,7 +97,7 @@ final class FairTransferExecutor implements AutoCloseable {
   }
 
   private synchronized void setBusy(boolean isBusy) {
-    var unused =
+    var _ =
         isBusy
             ? busyThreads.add(Thread.currentThread())
             : busyThreads.remove(Thread.currentThread());

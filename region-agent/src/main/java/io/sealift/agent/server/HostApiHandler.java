@@ -109,11 +109,10 @@ public final class HostApiHandler {
           key -> authorizer.find(key, parse(body, HostApi.ImageSelector.class)));
     }
     HostApi.DiskPassphrase passphrase =
-        auditedRequest.run(
-            key ->
-                matches(HostApi.CREATE_DISK_KEY, request)
-                    ? diskKeys.create(key, parse(body, HostApi.NewDiskKey.class), trace)
-                    : diskKeys.unwrap(key, parse(body, HostApi.DiskKey.class), trace));
+        auditedRequest.run(key ->
+            matches(HostApi.CREATE_DISK_KEY, request)
+                ? diskKeys.create(key, parse(body, HostApi.NewDiskKey.class), trace)
+                : diskKeys.unwrap(key, parse(body, HostApi.DiskKey.class), trace));
     auditedRequest.resources.add(passphrase.wrapped().diskId().toString());
     auditedRequest.record(Outcome.ACCEPTED, Optional.empty());
     return passphrase;
@@ -162,7 +161,7 @@ public final class HostApiHandler {
     StopSignal stop =
         () -> {
           try {
-            var unused = authorizer.requireReadable(key, snapshot);
+            var _ = authorizer.requireReadable(key, snapshot);
           } catch (RefusedException e) {
             throw new FailureException(
                 isTemporary(e) ? FailureCode.AGENT_STOPPING : FailureCode.TICKET_REFUSED,
@@ -218,10 +217,9 @@ public final class HostApiHandler {
       try {
         HostAccessKey key =
             authorizer.authenticate(
-                proof.orElseThrow(
-                    () ->
-                        new RefusedException(
-                            RefusalReason.UNAUTHENTICATED, "", "the host's proof is missing")));
+                proof.orElseThrow(() ->
+                    new RefusedException(
+                        RefusalReason.UNAUTHENTICATED, "", "the host's proof is missing")));
         caller = Optional.of(key);
         ConnectionGuard.connectionOf(request).markAuthenticated(key.accessKeyId());
         T result = operation.apply(key);

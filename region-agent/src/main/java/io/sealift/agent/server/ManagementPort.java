@@ -63,13 +63,11 @@ public final class ManagementPort implements AutoCloseable {
     this.server = serverFactory.apply(currentCertificate);
     this.port = BlockingFutures.await(server.listen(address, port), "open the management port");
     this.certificateMonitor =
-        certificate.map(
-            files ->
-                CertificateMonitor.start(
-                    files, currentCertificate.orElseThrow(), clock, this::updateCertificate));
-    certificateMonitor.ifPresent(
-        monitor ->
-            CertificateGauges.register(meters, "agent-management", clock, monitor::expiresAt));
+        certificate.map(files ->
+            CertificateMonitor.start(
+                files, currentCertificate.orElseThrow(), clock, this::updateCertificate));
+    certificateMonitor.ifPresent(monitor ->
+        CertificateGauges.register(meters, "agent-management", clock, monitor::expiresAt));
   }
 
   private static TlsCertificate load(CertificateFiles files) {

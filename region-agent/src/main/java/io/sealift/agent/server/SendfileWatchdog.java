@@ -61,7 +61,7 @@ final class SendfileWatchdog {
     for (ActiveSend send : sends) {
       if (send.hasResponded.getAndSet(false)) {
         send.blockedSeconds = 0;
-        send.eventLoop.runOnContext(unused -> send.hasResponded.set(true));
+        send.eventLoop.runOnContext(_ -> send.hasResponded.set(true));
       } else if (++send.blockedSeconds == MAX_BLOCKED_SECONDS) {
         LOGGER
             .atError()

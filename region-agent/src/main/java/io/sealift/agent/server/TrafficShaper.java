@@ -200,14 +200,13 @@ final class TrafficShaper extends ChannelDuplexHandler {
     }
     Objects.requireNonNull(context)
         .writeAndFlush(slice)
-        .addListener(
-            done -> {
-              if (done.isSuccess()) {
-                onSliceSent();
-              } else {
-                fail(done.cause());
-              }
-            });
+        .addListener(done -> {
+          if (done.isSuccess()) {
+            onSliceSent();
+          } else {
+            fail(done.cause());
+          }
+        });
   }
 
   private static Object slice(Write write, long offset, long length) {

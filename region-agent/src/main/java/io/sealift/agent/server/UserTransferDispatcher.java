@@ -196,16 +196,15 @@ public final class UserTransferDispatcher implements AutoCloseable {
         .executeBlocking(
             () -> setup.authorize(request, "downloads", snapshot, responseWriter.trace()).ticket(),
             false)
-        .onSuccess(
-            ticket ->
-                run(
-                    readExecutor,
-                    ticket,
-                    responseWriter,
-                    () ->
-                        responseWriter.sendJson(
-                            StrictJson.text(downloads.segments(ticket, responseWriter.trace()))),
-                    () -> {}))
+        .onSuccess(ticket ->
+            run(
+                readExecutor,
+                ticket,
+                responseWriter,
+                () ->
+                    responseWriter.sendJson(
+                        StrictJson.text(downloads.segments(ticket, responseWriter.trace()))),
+                () -> {}))
         .onFailure(responseWriter::fail);
     return true;
   }

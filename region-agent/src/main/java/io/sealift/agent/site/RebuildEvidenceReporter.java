@@ -64,9 +64,8 @@ public record RebuildEvidenceReporter(Reporter delegate, HostAuthorizer authoriz
   private void publishViewEntries(ReportMessage.ManifestPage page) throws ReportFailedException {
     List<ReportMessage.ViewEntry> entries =
         page.snapshots().stream()
-            .flatMap(
-                snapshot ->
-                    authorizer.view().flatMap(view -> view.entryOf(snapshot.snapshotId())).stream())
+            .flatMap(snapshot ->
+                authorizer.view().flatMap(view -> view.entryOf(snapshot.snapshotId())).stream())
             .distinct()
             .map(entry -> new ReportMessage.ViewEntry(entry.text(), entry.signature()))
             .toList();

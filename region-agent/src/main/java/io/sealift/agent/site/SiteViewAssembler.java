@@ -42,16 +42,17 @@ final class SiteViewAssembler {
 
   void add(ViewMessage message) {
     unreadableParts.remove(message.key());
-    if (message instanceof ViewPage page) {
-      receivedPages.put(
-          page.number(),
-          findPage(page.number(), page.id())
-              .filter(existing -> existing.page().equals(page))
-              .orElseGet(() -> IndexedViewPage.of(page)));
-    } else if (message instanceof ViewHead head) {
-      pendingHead = Optional.of(head);
-    } else if (message instanceof ViewMessage.PositionReached reached) {
-      announcedPosition = Optional.of(AnnouncedPosition.after(announcedPosition(), reached));
+    switch (message) {
+      case ViewPage page ->
+          receivedPages.put(
+              page.number(),
+              findPage(page.number(), page.id())
+                  .filter(existing -> existing.page().equals(page))
+                  .orElseGet(() -> IndexedViewPage.of(page)));
+      case ViewHead head -> pendingHead = Optional.of(head);
+      case ViewMessage.PositionReached reached ->
+          announcedPosition = Optional.of(AnnouncedPosition.after(announcedPosition(), reached));
+      default -> {}
     }
   }
 

@@ -295,7 +295,7 @@ public final class SiteViewService implements AutoCloseable {
   @Override
   public synchronized void close() {
     timer.close();
-    var unused = save(false);
+    var _ = save(false);
     closed = true;
 
     files.ifPresent(SavedViewFiles::close);

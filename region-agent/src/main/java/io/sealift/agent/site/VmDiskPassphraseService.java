@@ -111,11 +111,10 @@ public record VmDiskPassphraseService(HostAuthorizer authorizer, Kms kms) {
     String alias = keyName.startsWith("alias/") ? keyName : "alias/" + keyName;
     KeyJson key =
         byId(accountKeys, keyName)
-            .or(
-                () ->
-                    accountKeys.stream()
-                        .filter(candidate -> candidate.aliases().contains(alias))
-                        .findFirst())
+            .or(() ->
+                accountKeys.stream()
+                    .filter(candidate -> candidate.aliases().contains(alias))
+                    .findFirst())
             .orElseThrow(() -> noSuchKey(keyName));
     requireEnabled(key);
     return KeyReference.of(key.keyId());

@@ -58,11 +58,10 @@ public final class StoreIdentityFile {
     }
     StoreIdentityFile identityFile =
         read(location)
-            .orElseThrow(
-                () ->
-                    new StoreException(
-                        FailureCode.STORE_UNAVAILABLE,
-                        "%s lost its new store.json".formatted(location)));
+            .orElseThrow(() ->
+                new StoreException(
+                    FailureCode.STORE_UNAVAILABLE,
+                    "%s lost its new store.json".formatted(location)));
     identityFile.requireRegion(region);
     return identityFile;
   }

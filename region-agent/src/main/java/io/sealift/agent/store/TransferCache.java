@@ -285,7 +285,7 @@ public final class TransferCache {
         delete(file.path());
       }
     }
-    var unused = makeRoom(0);
+    var _ = makeRoom(0);
   }
 
   /**
@@ -327,9 +327,8 @@ public final class TransferCache {
     return Stream.ofNullable(
             directory.toFile().listFiles((parent, name) -> name.startsWith(prefix)))
         .flatMap(Stream::of)
-        .map(
-            file ->
-                new Entry(file.toPath(), file.length(), Instant.ofEpochMilli(file.lastModified())))
+        .map(file ->
+            new Entry(file.toPath(), file.length(), Instant.ofEpochMilli(file.lastModified())))
         .sorted(Comparator.comparing(Entry::usedAt))
         .toList();
   }

@@ -84,10 +84,8 @@ public record CopySegmentHandler(
     SourceSnapshot source =
         task.snapshot()
             .source()
-            .orElseThrow(
-                () ->
-                    new FailureException(
-                        FailureCode.UNSUPPORTED, "a segment to copy has no source"));
+            .orElseThrow(() ->
+                new FailureException(FailureCode.UNSUPPORTED, "a segment to copy has no source"));
     StageTimer timer = metrics.startTimer(context.runtime());
     String grantTicket = context.requireUsableTicket(task.grantTicket());
     String pullTicket = context.requireUsableTicket(task.pullTicket());
@@ -112,12 +110,10 @@ public record CopySegmentHandler(
   private static SegmentReceipt receipt(Manifest source, int segment) throws FailureException {
     return source
         .segment(segment)
-        .orElseThrow(
-            () ->
-                new FailureException(
-                    FailureCode.SOURCE_CORRUPT,
-                    "segment %d of snapshot %s holds no data"
-                        .formatted(segment, source.snapshotId())));
+        .orElseThrow(() ->
+            new FailureException(
+                FailureCode.SOURCE_CORRUPT,
+                "segment %d of snapshot %s holds no data".formatted(segment, source.snapshotId())));
   }
 
   private SegmentSealed copy(
@@ -138,12 +134,11 @@ public record CopySegmentHandler(
       file.complete();
       // Delete the cached partial files only after the result is reported. If the report is lost,
       // the next attempt reuses their blocks.
-      context.afterReport(
-          () ->
-              unfinishedSnapshots
-                  .store()
-                  .cache()
-                  .deleteParts(task.snapshot().snapshotId(), task.segment()));
+      context.afterReport(() ->
+          unfinishedSnapshots
+              .store()
+              .cache()
+              .deleteParts(task.snapshot().snapshotId(), task.segment()));
       timer.lap(StageTimer.Stage.SYNC);
       metrics.recordWritten("copied", receipt, geometry);
       return new SegmentSealed(
@@ -261,12 +256,10 @@ public record CopySegmentHandler(
   private Optional<PatchDownload.LocalDeltaBase> patchBase(
       TaskMessage.CopySegment task, DeltaBase base) {
     return task.patch()
-        .map(
-            patch ->
-                patch.sourceHasBase() ? ReuseGranularity.ANY_BYTES : ReuseGranularity.WHOLE_PAGES)
-        .flatMap(
-            reuse ->
-                task.base().map(id -> new PatchDownload.LocalDeltaBase(bases, id, base, reuse)));
+        .map(patch ->
+            patch.sourceHasBase() ? ReuseGranularity.ANY_BYTES : ReuseGranularity.WHOLE_PAGES)
+        .flatMap(reuse ->
+            task.base().map(id -> new PatchDownload.LocalDeltaBase(bases, id, base, reuse)));
   }
 
   /**
@@ -279,18 +272,17 @@ public record CopySegmentHandler(
     return task.patch()
         .filter(TaskMessage.Patch::isPassedOn)
         .flatMap(patch -> task.base())
-        .map(
-            base ->
-                table ->
-                    new PatchWriter(
-                        cache,
-                        cache.patchPath(task.snapshot().snapshotId(), task.segment(), base.value()),
-                        new PatchCipher.KeyMaterial(
-                            attempt.target().dataKey(),
-                            attempt.target().context(),
-                            bases.secret(base, PatchKind.SHARED)),
-                        task.segment(),
-                        table.fileLength()));
+        .map(base ->
+            table ->
+                new PatchWriter(
+                    cache,
+                    cache.patchPath(task.snapshot().snapshotId(), task.segment(), base.value()),
+                    new PatchCipher.KeyMaterial(
+                        attempt.target().dataKey(),
+                        attempt.target().context(),
+                        bases.secret(base, PatchKind.SHARED)),
+                    task.segment(),
+                    table.fileLength()));
   }
 
   private static SegmentWriter withProgress(SegmentWriter writer, AttemptContext context) {

@@ -69,7 +69,7 @@ public record PrepareTargetHandler(
       throw new FailureException(
           FailureCode.NO_SPACE,
           "region %s has %d MiB free, the copy needs up to %d MiB"
-              .formatted(region, freeBytes / MEBIBYTE, (requiredBytes + MEBIBYTE - 1) / MEBIBYTE));
+              .formatted(region, freeBytes / MEBIBYTE, Math.ceilDiv(requiredBytes, MEBIBYTE)));
     }
   }
 

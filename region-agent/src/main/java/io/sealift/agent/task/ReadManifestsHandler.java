@@ -82,11 +82,10 @@ public record ReadManifestsHandler(
     byte[] file =
         store
             .manifest(snapshot)
-            .orElseThrow(
-                () ->
-                    new StoreException(
-                        FailureCode.SOURCE_GONE,
-                        "it has no manifest: its copy or import was not finished"));
+            .orElseThrow(() ->
+                new StoreException(
+                    FailureCode.SOURCE_GONE,
+                    "it has no manifest: its copy or import was not finished"));
     try (UnlockedSnapshot unlocked = committedSnapshots.open(snapshot)) {
       Manifest manifest = unlocked.manifest();
       @Nullable KeyDescription key = keys.get(manifest.wrappedKey().keyId());
@@ -105,10 +104,9 @@ public record ReadManifestsHandler(
           manifest.committedAs(file),
           manifest
               .openCatalog(unlocked.dataKey())
-              .orElseThrow(
-                  () ->
-                      new StoreException(
-                          FailureCode.SOURCE_CORRUPT, "its catalogue entry cannot be decrypted")),
+              .orElseThrow(() ->
+                  new StoreException(
+                      FailureCode.SOURCE_CORRUPT, "its catalogue entry cannot be decrypted")),
           findDamage(context, manifest).map(UntrustedText::new));
     }
   }

@@ -61,11 +61,10 @@ public record AgentAuthenticator(
     AgentRegistry.LastRegistration registration =
         agents
             .find(caller)
-            .orElseThrow(
-                () ->
-                    new TicketRefusedException(
-                        "agent %s is not registered in region %s"
-                            .formatted(caller.agentId(), caller.region())));
+            .orElseThrow(() ->
+                new TicketRefusedException(
+                    "agent %s is not registered in region %s"
+                        .formatted(caller.agentId(), caller.region())));
     if (!registration.isWithin(TicketVerifier.MAX_VALIDITY, clock.instant())) {
       throw new TicketRefusedException(
           "agent %s of region %s has not been heard for over %d minutes"

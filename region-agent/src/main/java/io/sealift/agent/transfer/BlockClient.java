@@ -245,13 +245,12 @@ public final class BlockClient implements AutoCloseable {
 
   /** If a firewall has closed the route, each pooled connection would cost another timeout. */
   private synchronized void closeIdle(AgentRegistered source) {
-    idleConnections.forEach(
-        (key, connections) -> {
-          if (key.agent().equals(source.qualifiedId())) {
-            connections.forEach(PullConnection::close);
-            connections.clear();
-          }
-        });
+    idleConnections.forEach((key, connections) -> {
+      if (key.agent().equals(source.qualifiedId())) {
+        connections.forEach(PullConnection::close);
+        connections.clear();
+      }
+    });
   }
 
   void recordCopiedBytes(int bytes) {

@@ -57,17 +57,14 @@ public record BlockPortUrlPath(Kind kind, SnapshotId snapshot, int segment, int 
     }
     @Nullable String block = matcher.group(4);
     return Stream.of(Kind.values())
-        .filter(
-            kind ->
-                kind.pathSegment().equals(matcher.group(1))
-                    && (kind == Kind.CHECKS) == (block != null))
+        .filter(kind ->
+            kind.pathSegment().equals(matcher.group(1)) && (kind == Kind.CHECKS) == (block != null))
         .findAny()
-        .map(
-            kind ->
-                new BlockPortUrlPath(
-                    kind,
-                    new SnapshotId(matcher.group(2)),
-                    Integer.parseInt(matcher.group(3)),
-                    block == null ? 0 : Integer.parseInt(block)));
+        .map(kind ->
+            new BlockPortUrlPath(
+                kind,
+                new SnapshotId(matcher.group(2)),
+                Integer.parseInt(matcher.group(3)),
+                block == null ? 0 : Integer.parseInt(block)));
   }
 }

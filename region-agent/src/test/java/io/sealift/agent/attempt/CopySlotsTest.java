@@ -33,17 +33,16 @@ class CopySlotsTest {
       Future<?>[] running = new Future<?>[8];
       for (int attempt = 0; attempt < running.length; attempt++) {
         running[attempt] =
-            attempts.submit(
-                () -> {
-                  for (int round = 0; round < 1_000; round++) {
-                    slots.acquire(JOB, StopSignal.NONE);
-                    max.accumulateAndGet(moving.incrementAndGet(), Math::max);
-                    Thread.onSpinWait();
-                    moving.decrementAndGet();
-                    slots.release(JOB, StopSignal.NONE);
-                  }
-                  return null;
-                });
+            attempts.submit(() -> {
+              for (int round = 0; round < 1_000; round++) {
+                slots.acquire(JOB, StopSignal.NONE);
+                max.accumulateAndGet(moving.incrementAndGet(), Math::max);
+                Thread.onSpinWait();
+                moving.decrementAndGet();
+                slots.release(JOB, StopSignal.NONE);
+              }
+              return null;
+            });
       }
       for (Future<?> each : running) {
         each.get(1, TimeUnit.MINUTES);

@@ -82,7 +82,7 @@ class SiteBackupServiceTest {
   private AgentMessage lastAfter(ViewMessage message) {
     backups.onMessage(message);
     backups.check();
-    return sent.get(sent.size() - 1);
+    return sent.getLast();
   }
 
   private SealedBackup backupBy(RecoveryKey maker) throws IOException {

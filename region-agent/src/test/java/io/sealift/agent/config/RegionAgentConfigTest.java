@@ -36,11 +36,8 @@ class RegionAgentConfigTest {
 
   @Test
   void unsafeSettingsAreToldTogetherEachWithItsWayOut() {
-    assertThatThrownBy(
-            () ->
-                read(
-                    "kafka.bootstrap-servers = kafka-1:9092",
-                    "agent.management-bind-host = 10.1.0.5"))
+    assertThatThrownBy(() ->
+            read("kafka.bootstrap-servers = kafka-1:9092", "agent.management-bind-host = 10.1.0.5"))
         .isInstanceOfSatisfying(
             ConfigException.class,
             refused ->

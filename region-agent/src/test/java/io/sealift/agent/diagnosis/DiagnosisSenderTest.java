@@ -84,7 +84,7 @@ class DiagnosisSenderTest implements DiagnosisSender.DiagnosedAgent {
   private SiteDiagnosed after(int minutes) throws InterruptedException {
     now = now.plusSeconds(60L * minutes);
     sender.step(now);
-    return sent.get(sent.size() - 1);
+    return sent.getLast();
   }
 
   @Test

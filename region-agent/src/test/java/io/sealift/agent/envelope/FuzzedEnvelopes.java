@@ -36,7 +36,7 @@ public final class FuzzedEnvelopes {
     Manifest manifest = ManifestCodec.parse(file).claims();
     assertThat(ManifestCodec.parse(ManifestCodec.encode(manifest, KEY)).verify(KEY))
         .isEqualTo(manifest);
-    var unused = manifest.openCatalog(KEY);
+    var _ = manifest.openCatalog(KEY);
     return manifest.openHashes(KEY);
   }
 

@@ -84,12 +84,11 @@ final class SealedSegments {
   /** Seals these frames as they are. */
   static SealedFile seal(SegmentEncryptor encryptor, SortedMap<Integer, byte[]> frames) {
     ByteArrayOutputStream body = new ByteArrayOutputStream();
-    frames.forEach(
-        (block, frame) -> {
-          byte[] sealed = new byte[frame.length];
-          encryptor.seal(block, frame, frame.length, sealed);
-          body.writeBytes(sealed);
-        });
+    frames.forEach((block, frame) -> {
+      byte[] sealed = new byte[frame.length];
+      encryptor.seal(block, frame, frame.length, sealed);
+      body.writeBytes(sealed);
+    });
     SegmentEncryptor.HeadAndPadding ends = encryptor.finish(new AttemptId("a-1"));
     ByteBuffer file = ByteBuffer.allocate((int) ends.receipt().storedBytes());
     return new SealedFile(

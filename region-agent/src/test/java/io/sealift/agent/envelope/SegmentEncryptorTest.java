@@ -154,10 +154,9 @@ class SegmentEncryptorTest {
     DataKey closed = SealedSegments.key(2);
     closed.close();
 
-    assertThatThrownBy(
-            () ->
-                new SegmentEncryptor(
-                    closed, CONTEXT, SealedSegments.hashes(CONTEXT, 0, blocks(0)), salt(1)))
+    assertThatThrownBy(() ->
+            new SegmentEncryptor(
+                closed, CONTEXT, SealedSegments.hashes(CONTEXT, 0, blocks(0)), salt(1)))
         .isInstanceOf(IllegalStateException.class);
     assertThat(closed).hasToString("DataKey[redacted]");
   }

@@ -175,7 +175,7 @@ class GrantCertificateTest {
     KeyManager[] large = LargeKey.certificate(directory, CALLER.value()).getKeyManagers();
 
     assertThatThrownBy(() -> ask(large)).isInstanceOf(IOException.class);
-    theRegisteredCertificateIsGranted();
+    assertThat(ask(registered.keyManagers().getKeyManagers()).statusCode()).isEqualTo(200);
   }
 
   @Test

@@ -68,13 +68,12 @@ class DataKeyCacheTest {
 
   @Test
   void aFailureIsNotKept() throws Exception {
-    assertThatThrownBy(
-            () ->
-                cache.get(
-                    "s-1",
-                    () -> {
-                      throw new KmsException(FailureCode.KEY_DISABLED, "no");
-                    }))
+    assertThatThrownBy(() ->
+            cache.get(
+                "s-1",
+                () -> {
+                  throw new KmsException(FailureCode.KEY_DISABLED, "no");
+                }))
         .hasMessage("no");
 
     get().close();

@@ -101,20 +101,19 @@ class MonitoredKmsTest extends KmsContract {
         .extracting(written -> written.at("/what/action").asText())
         .containsExactly("key:generate", "key:unwrap");
     assertThat(records())
-        .allSatisfy(
-            written -> {
-              assertThat(written.at("/what/purpose").asText()).isEqualTo("prepare-target");
-              assertThat(written.at("/what/jobId").asText()).isEqualTo("j-1");
-              assertThat(written.at("/what/taskId").asText()).isEqualTo("task-1");
-              assertThat(written.at("/what/traceId").asText())
-                  .isEqualTo("4bf92f3577b34da6a3ce929d0e0e4736");
-              assertThat(written.at("/what/regions/0").asText()).isEqualTo(REGION.value());
-              assertThat(written.at("/what/resources/0").asText()).isEqualTo(CONTEXT.resource());
-              assertThat(written.at("/who/account").asText()).isEqualTo(OWNER.value());
-              assertThat(written.at("/keys/0/keyId").asText()).isEqualTo(KEY.value());
-              assertThat(written.at("/keys/0/region").asText()).isEqualTo(REGION.value());
-              assertThat(written.path("outcome").asText()).isEqualTo("ACCEPTED");
-            });
+        .allSatisfy(written -> {
+          assertThat(written.at("/what/purpose").asText()).isEqualTo("prepare-target");
+          assertThat(written.at("/what/jobId").asText()).isEqualTo("j-1");
+          assertThat(written.at("/what/taskId").asText()).isEqualTo("task-1");
+          assertThat(written.at("/what/traceId").asText())
+              .isEqualTo("4bf92f3577b34da6a3ce929d0e0e4736");
+          assertThat(written.at("/what/regions/0").asText()).isEqualTo(REGION.value());
+          assertThat(written.at("/what/resources/0").asText()).isEqualTo(CONTEXT.resource());
+          assertThat(written.at("/who/account").asText()).isEqualTo(OWNER.value());
+          assertThat(written.at("/keys/0/keyId").asText()).isEqualTo(KEY.value());
+          assertThat(written.at("/keys/0/region").asText()).isEqualTo(REGION.value());
+          assertThat(written.path("outcome").asText()).isEqualTo("ACCEPTED");
+        });
   }
 
   @Test

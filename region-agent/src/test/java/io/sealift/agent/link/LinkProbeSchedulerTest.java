@@ -91,22 +91,21 @@ class LinkProbeSchedulerTest {
               region -> rate));
     }
     for (int second = 0; second < 60; second += 2) {
-      all.forEach(
-          probes ->
-              probes.check(
-                  agent -> {
-                    probed.add(agent);
-                    return new LinkProbeResult(
-                        agent.region(),
-                        agent.certificateSha256(),
-                        agent.blockEndpoint(),
-                        problem.map(UntrustedText::new),
-                        0,
-                        Optional.empty(),
-                        Optional.empty());
-                  },
-                  Runnable::run,
-                  isResting));
+      all.forEach(probes ->
+          probes.check(
+              agent -> {
+                probed.add(agent);
+                return new LinkProbeResult(
+                    agent.region(),
+                    agent.certificateSha256(),
+                    agent.blockEndpoint(),
+                    problem.map(UntrustedText::new),
+                    0,
+                    Optional.empty(),
+                    Optional.empty());
+              },
+              Runnable::run,
+              isResting));
       now = now.plusSeconds(2);
     }
     return probed.size();

@@ -62,13 +62,12 @@ class RateLimiterTest {
   void aStopEndsTheWait() throws Exception {
     RateLimiter rateLimiter = new RateLimiter(SystemRuntime.INSTANCE, Optional.of(1L));
     rateLimiter.acquire(1_000_000, StopSignal.NONE);
-    assertThatThrownBy(
-            () ->
-                rateLimiter.acquire(
-                    1,
-                    () -> {
-                      throw new FailureException(FailureCode.PAUSED, "paused");
-                    }))
+    assertThatThrownBy(() ->
+            rateLimiter.acquire(
+                1,
+                () -> {
+                  throw new FailureException(FailureCode.PAUSED, "paused");
+                }))
         .hasMessage("paused");
   }
 }

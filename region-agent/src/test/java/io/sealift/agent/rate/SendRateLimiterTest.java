@@ -24,7 +24,7 @@ class SendRateLimiterTest {
   private record Timer(long nanos, Runnable action) {}
 
   private final PriorityQueue<Timer> timers =
-      new PriorityQueue<>(Comparator.comparing(Timer::nanos));
+      new PriorityQueue<>(Comparator.comparingLong(Timer::nanos));
   private final Map<String, Long> sent = new HashMap<>();
   private long now;
   private final SendRateLimiter limiter = new SendRateLimiter(() -> now);

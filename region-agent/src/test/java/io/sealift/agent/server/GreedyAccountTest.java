@@ -89,7 +89,7 @@ class GreedyAccountTest {
     for (int i = 0; i < DISKS * TRANSFERS_OF_DISK; i++) {
       stall(i / TRANSFERS_OF_DISK);
     }
-    BlockConnection last = stalled.get(stalled.size() - 1);
+    BlockConnection last = stalled.getLast();
     assertThat(last.readHead(StopSignal.NONE).status()).isEqualTo(200);
     assertThat(UserCalls.open(KEY, UserCalls.untilRefusal(last)).statusCode()).isEqualTo(429);
     assertThat(cluster.download(cluster.north, OTHERS, 0).statusCode()).isEqualTo(200);

@@ -131,7 +131,7 @@ class SealedUploadTest {
   }
 
   /** What a listener or an attacker on the way can do to the messages of an upload. */
-  private enum Attack {
+  enum Attack {
     ALTERED {
       @Override
       byte[] on(byte[] body) {

@@ -32,7 +32,7 @@ class SendfileWatchdogTest {
   void aFileThatBlocksItsEventLoopIsSuspectedOnce() {
     CompletableFuture<Boolean> disk = new CompletableFuture<>();
     watch.begin(new SnapshotId("s-ended"), 0, loop).run();
-    Runnable unused = watch.begin(new SnapshotId("s-1"), 7, loop);
+    var _ = watch.begin(new SnapshotId("s-1"), 7, loop);
     loop.runOnContext(nothing -> disk.join());
 
     IntStream.range(0, 3 * SendfileWatchdog.MAX_BLOCKED_SECONDS).forEach(each -> second());
@@ -43,7 +43,7 @@ class SendfileWatchdogTest {
 
   @Test
   void aSlowClientIsNoReasonForASuspicion() {
-    Runnable unused = watch.begin(new SnapshotId("s-1"), 7, loop);
+    var _ = watch.begin(new SnapshotId("s-1"), 7, loop);
 
     for (int each = 0; each < 3 * SendfileWatchdog.MAX_BLOCKED_SECONDS; each++) {
       second();

@@ -155,10 +155,9 @@ class SiteViewServiceTest extends WithHostService {
     try (Stream<Path> files = Files.list(state())) {
       assertThat(files)
           .hasSize(5)
-          .allSatisfy(
-              file ->
-                  assertThat(Files.readString(file, StandardCharsets.ISO_8859_1))
-                      .doesNotContain("acme"));
+          .allSatisfy(file ->
+              assertThat(Files.readString(file, StandardCharsets.ISO_8859_1))
+                  .doesNotContain("acme"));
     }
   }
 

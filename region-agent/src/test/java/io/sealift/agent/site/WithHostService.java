@@ -142,7 +142,7 @@ abstract class WithHostService {
   }
 
   ViewApplied lastReport() {
-    return reports.get(reports.size() - 1);
+    return reports.getLast();
   }
 
   HostAccessKeyProof proof(AccessKey key) {

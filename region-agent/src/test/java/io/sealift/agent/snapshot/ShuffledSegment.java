@@ -74,7 +74,7 @@ public final class ShuffledSegment {
         buffer.load(hashes, block, into -> ByteBuffer.wrap(into).put(frame).position());
         writer.write(buffer);
       }
-      var unused = writer.finish(attempt);
+      var _ = writer.finish(attempt);
     }
   }
 

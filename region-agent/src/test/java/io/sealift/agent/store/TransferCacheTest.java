@@ -234,7 +234,7 @@ class TransferCacheTest {
   @SuppressWarnings("try") // The attempt only has to be open.
   void theNextAttemptDeletesTheFileOfAKilledOneButNotOfARunningOne() throws Exception {
     SegmentFileName killed = new SegmentFileName(0, new AttemptId("a-1"));
-    try (WritableSegmentFile unused = store.create(NEWER, 0, new AttemptId("a-2"));
+    try (var _ = store.create(NEWER, 0, new AttemptId("a-2"));
         Stream<Path> all = Files.walk(directory)) {
       Path own = all.filter(file -> file.toString().endsWith(".part")).findAny().orElseThrow();
       Path abandoned =

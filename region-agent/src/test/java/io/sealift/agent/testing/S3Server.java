@@ -111,16 +111,15 @@ public final class S3Server implements AutoCloseable {
   }
 
   private S3Server ready() throws IOException, InterruptedException {
-    process.await(
-        () -> {
-          try (S3Client client = client()) {
-            if (client.listBuckets().buckets().isEmpty()) {
-              client.createBucket(request -> request.bucket(BUCKET));
-            }
-            return client.putObject(
-                request -> request.bucket(BUCKET).key("ready"), RequestBody.fromString("yes"));
-          }
-        });
+    process.await(() -> {
+      try (S3Client client = client()) {
+        if (client.listBuckets().buckets().isEmpty()) {
+          client.createBucket(request -> request.bucket(BUCKET));
+        }
+        return client.putObject(
+            request -> request.bucket(BUCKET).key("ready"), RequestBody.fromString("yes"));
+      }
+    });
     return this;
   }
 

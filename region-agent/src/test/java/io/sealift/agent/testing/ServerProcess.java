@@ -59,16 +59,14 @@ final class ServerProcess implements AutoCloseable {
 
   /** Runs the program as a client until it succeeds, and returns its output. */
   String run(String arguments) throws IOException, InterruptedException {
-    return await(
-        () -> {
-          Process client = command(arguments).redirectError(log()).start();
-          String output =
-              new String(client.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-          if (client.waitFor() != 0) {
-            throw new IOException(arguments + " failed");
-          }
-          return output;
-        });
+    return await(() -> {
+      Process client = command(arguments).redirectError(log()).start();
+      String output = new String(client.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+      if (client.waitFor() != 0) {
+        throw new IOException(arguments + " failed");
+      }
+      return output;
+    });
   }
 
   /** Repeats a call until the server answers it. */

@@ -25,6 +25,7 @@ import java.util.regex.Pattern;
 public final class VaultServer implements AutoCloseable {
   public static final String ROOT_TOKEN = "root";
 
+  @SuppressWarnings("InlineFormatString") // It is too long to read inside a call.
   private static final String POLICY =
       """
       path "transit/encrypt/%1$s" { capabilities = ["update"] }

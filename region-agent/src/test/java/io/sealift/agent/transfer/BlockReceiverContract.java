@@ -102,13 +102,12 @@ abstract class BlockReceiverContract {
   @Test
   void aPartThatEndsAfterTheFileIsRefused() {
     ByteRange tooLong = new ByteRange(0, fixture.content.length + 1);
-    assertThatThrownBy(
-            () ->
-                fixture.client.pull(
-                    fixture.source,
-                    new BlockClient.RangeRequest(
-                        TransferFixture.PATH, List.of(tooLong), fixture.ticket()),
-                    StopSignal.NONE))
+    assertThatThrownBy(() ->
+            fixture.client.pull(
+                fixture.source,
+                new BlockClient.RangeRequest(
+                    TransferFixture.PATH, List.of(tooLong), fixture.ticket()),
+                StopSignal.NONE))
         .hasMessageContaining("range ends after the segment's end");
   }
 
@@ -213,13 +212,12 @@ abstract class BlockReceiverContract {
     String ticket =
         fixture.signer.sign(
             pull(NORTH, SOUTH, new SnapshotId("s-2"), Instant.now().plusSeconds(60)));
-    assertThatThrownBy(
-            () ->
-                fixture.client.pull(
-                    fixture.source,
-                    new BlockClient.RangeRequest(
-                        "/v1/segments/s-2/2", List.of(new ByteRange(0, 1)), ticket),
-                    StopSignal.NONE))
+    assertThatThrownBy(() ->
+            fixture.client.pull(
+                fixture.source,
+                new BlockClient.RangeRequest(
+                    "/v1/segments/s-2/2", List.of(new ByteRange(0, 1)), ticket),
+                StopSignal.NONE))
         .isInstanceOfSatisfying(
             FailureException.class, e -> assertThat(e.code()).isEqualTo(FailureCode.SOURCE_GONE));
   }
@@ -309,12 +307,9 @@ abstract class BlockReceiverContract {
   void aSourceThatIsNotThereIsUnreachable() throws Exception {
     FaultProxy proxy = new FaultProxy(fixture.endpoint, FaultProxy.Fault.CUT, 0, 0);
     proxy.close();
-    assertThatThrownBy(
-            () ->
-                fixture.client.pull(
-                    fixture.sourceAt(proxy.endpoint()),
-                    wanted(0, fixture.ticket()),
-                    StopSignal.NONE))
+    assertThatThrownBy(() ->
+            fixture.client.pull(
+                fixture.sourceAt(proxy.endpoint()), wanted(0, fixture.ticket()), StopSignal.NONE))
         .isInstanceOfSatisfying(
             FailureException.class,
             e -> assertThat(e.code()).isEqualTo(FailureCode.SOURCE_UNREACHABLE));

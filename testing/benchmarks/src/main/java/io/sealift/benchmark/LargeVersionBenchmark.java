@@ -153,7 +153,7 @@ record LargeVersionBenchmark(
     List<Timeline.Phase> way = wholeWay(sites, disk, week, table);
     table.add(
         "writes to the host's cache / changed bytes",
-        (double) way.get(way.size() - 1).writtenBytes() / disk.changedBytes(),
+        (double) way.getLast().writtenBytes() / disk.changedBytes(),
         "x",
         Requirements.CACHE_WRITES_TO_CHANGE);
     if (restic.isPresent()) {
@@ -216,7 +216,7 @@ record LargeVersionBenchmark(
     disk.rebuild();
     Version rebuilt = release(sites, disk, REBUILT + OVER_LINK);
     ResultGroupBuilder table = table(rebuilt, List.of());
-    var unused = wholeWay(sites, disk, rebuilt, table);
+    var _ = wholeWay(sites, disk, rebuilt, table);
     if (restic.isPresent()) {
       List<Timeline.Phase> theirs = restic.get().send(disk.qcow2());
       Timeline.addTo(table, "restic", theirs);

@@ -164,10 +164,9 @@ public abstract class AccessKeyChangeCommand extends ClientCommand {
     return AccountListCommand.accounts(client, Optional.of(accountId)).get(0).accessKeys().stream()
         .filter(key -> key.accessKeyId().equals(accessKeyId))
         .findFirst()
-        .orElseThrow(
-            () ->
-                CommandFailure.notFound(
-                    "the account %s has no access key %s".formatted(accountId, accessKeyId)));
+        .orElseThrow(() ->
+            CommandFailure.notFound(
+                "the account %s has no access key %s".formatted(accountId, accessKeyId)));
   }
 
   /**

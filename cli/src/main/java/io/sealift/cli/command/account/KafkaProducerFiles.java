@@ -112,10 +112,9 @@ final class KafkaProducerFiles {
     messages.accept(
         kafka
             .grantCommand()
-            .map(
-                command ->
-                    "Add the login of a Kafka user to the settings, and give that user its ACLs: "
-                        + command)
+            .map(command ->
+                "Add the login of a Kafka user to the settings, and give that user its ACLs: "
+                    + command)
             .orElse("To try them, run in that directory: kcat -F librdkafka.properties -L"));
     return Map.of("directory", directory.toString());
   }

@@ -214,10 +214,9 @@ public record ListCommandDefinition<A, T>(
                     RegionSetCommand.formatLimit(region.limitBytesPerSecond())
                         + region
                             .sendLimit()
-                            .map(
-                                sendLimit ->
-                                    "; sends "
-                                        + RegionSetCommand.formatLimit(sendLimit.bytesPerSecond()))
+                            .map(sendLimit ->
+                                "; sends "
+                                    + RegionSetCommand.formatLimit(sendLimit.bytesPerSecond()))
                             .orElse("")),
             new Column<>("SCRUB", region -> scrub(region.scrub())),
             new Column<>("MAX OFFLINE", RegionSetCommand::offlineLimit),

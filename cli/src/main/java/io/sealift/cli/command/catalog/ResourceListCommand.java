@@ -55,11 +55,8 @@ public final class ResourceListCommand extends ClientCommand {
     if (!image.isEmpty()) {
       ImageName imageName =
           ImageName.parse(image)
-              .filter(
-                  name ->
-                      name.account().isEmpty()
-                          && name.digest().isEmpty()
-                          && !image.endsWith(":latest"))
+              .filter(name ->
+                  name.account().isEmpty() && name.digest().isEmpty() && !image.endsWith(":latest"))
               .orElseThrow(
                   () -> CommandFailure.usage("NAME: must be a name or a version, as web or web:7"));
       query.put(NAME, imageName.name());

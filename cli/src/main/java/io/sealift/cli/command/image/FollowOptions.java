@@ -265,7 +265,7 @@ final class FollowOptions {
   private Optional<String> kind() {
     return Optional.ofNullable(into)
         .map(destination -> destination.split(":", -1)[0])
-        .or(() -> Optional.ofNullable(program).map(unused -> ImageFollowConfig.RUN));
+        .or(() -> Optional.ofNullable(program).map(_ -> ImageFollowConfig.RUN));
   }
 
   /**

@@ -155,7 +155,7 @@ final class FollowSession implements PatternPass.Effects {
   @Override
   public boolean hasTemplates(ImageFollowConfig entry)
       throws IOException, InterruptedException, CommandFailure {
-    var unused = TemplateDiskCache.create(paths.workDirectory(entry), entry);
+    var _ = TemplateDiskCache.create(paths.workDirectory(entry), entry);
     return !platform(entry).list().isEmpty();
   }
 
@@ -165,7 +165,7 @@ final class FollowSession implements PatternPass.Effects {
       throws IOException, InterruptedException, CommandFailure {
     TemplateDiskCache cache = TemplateDiskCache.create(paths.workDirectory(entry), entry);
     try (FileChannel unusedLock = cache.lock()) {
-      var unused =
+      var _ =
           new TemplateReconciler(cache, platform(entry), Optional.empty(), messages)
               .completeTemplates();
     }
@@ -174,7 +174,7 @@ final class FollowSession implements PatternPass.Effects {
   @Override
   public void report(HostReport report) throws IOException, InterruptedException {
     SiteRequestRouter sites = catalog.sites();
-    var unused = sites.callHeadOffice(() -> FollowedImageDownloader.send(sites.client(), report));
+    var _ = sites.callHeadOffice(() -> FollowedImageDownloader.send(sites.client(), report));
   }
 
   @Override
@@ -184,15 +184,12 @@ final class FollowSession implements PatternPass.Effects {
         new HostReportApi.HostRemoval(
             report.image(), report.region(), report.host(), Optional.of(report.entry()));
     try {
-      var unused =
-          sites.callHeadOffice(
-              () ->
-                  sites
-                      .client()
-                      .callWithin(
-                          FollowedImageDownloader.REPORT_TIMEOUT,
-                          HostReportApi.REMOVE_HOST,
-                          removal));
+      var _ =
+          sites.callHeadOffice(() ->
+              sites
+                  .client()
+                  .callWithin(
+                      FollowedImageDownloader.REPORT_TIMEOUT, HostReportApi.REMOVE_HOST, removal));
     } catch (RestFailure e) {
       if (!e.isNotFound()) {
         throw e;

@@ -93,7 +93,7 @@ final class FollowWatcher {
                   SystemdFollowTimers.variables(timer),
                   SystemdFollowTimers.context(timer),
                   timer.entry().region());
-          timers.computeIfAbsent(login, unused -> new ArrayList<>()).add(timer);
+          timers.computeIfAbsent(login, _ -> new ArrayList<>()).add(timer);
         }
       } catch (IOException e) {
         if (damagedFiles.add(file)) {
@@ -138,7 +138,7 @@ final class FollowWatcher {
       throws InterruptedException {
     ImageFollowConfig entry = timer.entry();
     Instant now = Instant.now();
-    PassTrigger trigger = triggers.computeIfAbsent(entry, unused -> new PassTrigger(now));
+    PassTrigger trigger = triggers.computeIfAbsent(entry, _ -> new PassTrigger(now));
     Optional<PassTrigger.Offer> offer =
         catalog.map(
             images -> new PassTrigger.Offer(ImageFollowUpdater.changeToken(images, entry.image())));

@@ -69,7 +69,7 @@ final class FollowedImageDownloader implements ImageFollowUpdater.Cluster {
 
   @Override
   public void report(HostReport report) throws IOException, InterruptedException {
-    var unused = sites.callHeadOffice(() -> send(sites.client(), report));
+    var _ = sites.callHeadOffice(() -> send(sites.client(), report));
   }
 
   /** Gives up soon, because the next run repeats a report that the head office has not got. */

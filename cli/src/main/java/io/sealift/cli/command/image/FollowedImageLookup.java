@@ -68,7 +68,7 @@ record FollowedImageLookup(ApiClient client, String image) {
     platform.check();
     await(region, messages);
     // Called only to wait: the coordinator responds once the site has learned of the new image.
-    var unused = client.call(RegionApi.LIST_SITES);
+    var _ = client.call(RegionApi.LIST_SITES);
   }
 
   private boolean isServed(SiteRequestRouter sites, RegionId region)

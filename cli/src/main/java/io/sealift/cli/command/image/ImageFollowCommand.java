@@ -189,10 +189,9 @@ public final class ImageFollowCommand extends ClientCommand {
       ImageFollowConfig requested = configFromOptions(client);
       saved =
           SystemdFollowTimers.entriesFor(image).stream()
-              .filter(
-                  existing ->
-                      FollowOptions.identifyingArguments(existing)
-                          .equals(FollowOptions.identifyingArguments(requested)))
+              .filter(existing ->
+                  FollowOptions.identifyingArguments(existing)
+                      .equals(FollowOptions.identifyingArguments(requested)))
               .findAny();
       if (saved.isEmpty()) {
         return requested;
@@ -243,7 +242,7 @@ public final class ImageFollowCommand extends ClientCommand {
     }
     if (!once) {
       SystemdFollowTimers.requireTrusted(environment());
-      var unused = runner.findProgram(hints().programName());
+      var _ = runner.findProgram(hints().programName());
     }
     requireNoOverlap(config);
     if (SystemdFollowTimers.isInstalled(config)) {

@@ -159,7 +159,7 @@ public record ImageFollowUpdater(
     } catch (OutdatedVersionException e) {
       // The site has served an outdated version. Always report that to the head office, because it
       // may be a rollback attack.
-      var unused =
+      var _ =
           report(
               lastResult,
               changeToken,
@@ -180,7 +180,7 @@ public record ImageFollowUpdater(
               || e instanceof InsufficientSpaceException
               || e instanceof UntrustedImageException
               || host.byPattern()) {
-        var unused =
+        var _ =
             report(
                 lastResult,
                 changeToken,
@@ -284,16 +284,15 @@ public record ImageFollowUpdater(
       SiteImage latest = catalog.find(image);
       return latest
           .history()
-          .map(
-              history ->
-                  ApiJson.line(
-                      List.of(
-                          latest.image().version(),
-                          latest.image().digest(),
-                          history.stamp(),
-                          latest.image().signatures().orElse(List.of()).stream()
-                              .map(SignatureJson::signer)
-                              .toList())));
+          .map(history ->
+              ApiJson.line(
+                  List.of(
+                      latest.image().version(),
+                      latest.image().digest(),
+                      history.stamp(),
+                      latest.image().signatures().orElse(List.of()).stream()
+                          .map(SignatureJson::signer)
+                          .toList())));
     } catch (RestFailure e) {
       return Optional.empty();
     }

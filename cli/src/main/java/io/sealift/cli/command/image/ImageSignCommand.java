@@ -90,9 +90,8 @@ public final class ImageSignCommand extends ClientCommand {
     ImageName name =
         ImageName.parse(version)
             .filter(parsed -> parsed.version().orElse("").matches("[0-9]{1,9}"))
-            .orElseThrow(
-                () ->
-                    CommandFailure.usage("VERSION: must be a name with its number, such as web:7"));
+            .orElseThrow(() ->
+                CommandFailure.usage("VERSION: must be a name with its number, such as web:7"));
     DiskInput input = DiskInput.parse(argument, "FILE");
     requireNotKeyFile(input);
     fileOptions.check(input);
@@ -107,16 +106,15 @@ public final class ImageSignCommand extends ClientCommand {
         image
             .build()
             .filter(imageBuild -> imageBuild.digest().equals(digest))
-            .orElseThrow(
-                () ->
-                    CommandFailure.refused(
-                            "%s is not %s, which has %s and another digest than %s; nothing was signed"
-                                .formatted(
-                                    input.fileName().orElse("the disk"),
-                                    version,
-                                    Plurals.of(image.disks().size(), "disk"),
-                                    digest))
-                        .with(Remedy.of("to compare", "image show", version)));
+            .orElseThrow(() ->
+                CommandFailure.refused(
+                        "%s is not %s, which has %s and another digest than %s; nothing was signed"
+                            .formatted(
+                                input.fileName().orElse("the disk"),
+                                version,
+                                Plurals.of(image.disks().size(), "disk"),
+                                digest))
+                    .with(Remedy.of("to compare", "image show", version)));
     requireExpectedBootFacts(client, name, build);
     Optional<String> owner = name.account().or(hints()::account);
     var statement =
@@ -135,14 +133,12 @@ public final class ImageSignCommand extends ClientCommand {
     ImageNameLookup.find(client, name.name(), 1)
         .flatMap(NameJson::rule)
         .flatMap(NameJson.Rule::trust)
-        .filter(
-            keys ->
-                keys.stream().noneMatch(trusted -> trusted.fingerprint().equals(key.fingerprint())))
-        .ifPresent(
-            keys ->
-                warn(
-                    "the rule of %s does not have this key, so this signature releases nothing"
-                        .formatted(name.name())));
+        .filter(keys ->
+            keys.stream().noneMatch(trusted -> trusted.fingerprint().equals(key.fingerprint())))
+        .ifPresent(keys ->
+            warn(
+                "the rule of %s does not have this key, so this signature releases nothing"
+                    .formatted(name.name())));
   }
 
   /**

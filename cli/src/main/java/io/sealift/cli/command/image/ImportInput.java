@@ -144,14 +144,12 @@ final class ImportInput implements AutoCloseable {
       download.get().delete();
     }
     return url()
-        .map(
-            url ->
-                new CommandFailure(
-                    failure.exitCode(),
-                    String.valueOf(failure.getMessage())
-                        .replaceFirst(
-                            Pattern.quote(path().toString()), Matcher.quoteReplacement(url)),
-                    failure))
+        .map(url ->
+            new CommandFailure(
+                failure.exitCode(),
+                String.valueOf(failure.getMessage())
+                    .replaceFirst(Pattern.quote(path().toString()), Matcher.quoteReplacement(url)),
+                failure))
         .orElse(failure);
   }
 

@@ -110,10 +110,9 @@ final class ImportSigner {
         client
             .call(TransferApi.CHECK_IMPORT, request)
             .toSign()
-            .orElseThrow(
-                () ->
-                    CommandFailure.refused(
-                        "--sign: this access key may not add signatures; leave the option out"));
+            .orElseThrow(() ->
+                CommandFailure.refused(
+                    "--sign: this access key may not add signatures; leave the option out"));
     if (!request.build().matches(toSign.build())
         || !account.equals(toSign.owner())
         || request.version().orElse(toSign.version()) != toSign.version()) {

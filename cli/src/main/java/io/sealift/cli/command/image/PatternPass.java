@@ -144,16 +144,15 @@ final class PatternPass {
     return new Result(
         reports,
         failures.values().stream()
-            .max(Comparator.comparing(ExitCode::value))
-            .map(
-                code ->
-                    new CommandFailure(
-                        code,
-                        "%d of %d names have failed: %s"
-                            .formatted(
-                                failures.size(),
-                                names.size(),
-                                ShortList.of(List.copyOf(failures.keySet()))))));
+            .max(Comparator.comparingInt(ExitCode::value))
+            .map(code ->
+                new CommandFailure(
+                    code,
+                    "%d of %d names have failed: %s"
+                        .formatted(
+                            failures.size(),
+                            names.size(),
+                            ShortList.of(List.copyOf(failures.keySet()))))));
   }
 
   private void markRunning(Path runningFile, String image) {

@@ -129,11 +129,10 @@ record VersionReleaseWatcher(
   private String formatWaitReason(VersionJson version) {
     List<String> regions =
         pendingCopies(version).stream()
-            .map(
-                copy ->
-                    copy.reason().isPresent()
-                        ? reason(copy)
-                        : "%s: %d %%".formatted(copy.region(), copy.progress()))
+            .map(copy ->
+                copy.reason().isPresent()
+                    ? reason(copy)
+                    : "%s: %d %%".formatted(copy.region(), copy.progress()))
             .toList();
     return "%s:%d waits for %s"
         .formatted(
@@ -181,12 +180,9 @@ record VersionReleaseWatcher(
 
   private void printReasons(List<VersionCopy> copies) {
     RegionProgress.byReason(copies, hints)
-        .forEach(
-            (reason, regions) ->
-                waitReasons.printFirst(
-                    reason,
-                    ShortList.of(regions) + ": " + reason,
-                    hints.command("image list", name)));
+        .forEach((reason, regions) ->
+            waitReasons.printFirst(
+                reason, ShortList.of(regions) + ": " + reason, hints.command("image list", name)));
   }
 
   private boolean isDone(

@@ -66,12 +66,11 @@ record RestoreEffects(RestoreJson restore) {
     commandOutput.table(
         List.of("CAME BACK", "VERSIONS", "STAY UNRELEASED"),
         listed.stream()
-            .map(
-                name ->
-                    List.of(
-                        name.owner() + "/" + name.name(),
-                        formatVersions(name.versions()),
-                        formatVersions(name.unreleased())))
+            .map(name ->
+                List.of(
+                    name.owner() + "/" + name.name(),
+                    formatVersions(name.versions()),
+                    formatVersions(name.unreleased())))
             .toList());
     if (listed.size() < returned.size()) {
       commandOutput.line(

@@ -40,15 +40,13 @@ record ReencryptedKeyRing(BackupFileJson source, KeyRingId ringId, RecoveryKey k
             .filter(file -> file.inUse() || at.isPresent())
             .findFirst()
             .or(() -> files.stream().findFirst())
-            .orElseThrow(
-                () ->
-                    CommandFailure.notFound(
-                        "the head office has no intact backup of region %s%s"
-                            .formatted(
-                                region,
-                                at.map(time -> " up to " + ReadableTime.withSeconds(time))
-                                    .orElse(
-                                        "; to start it with new keys, leave out --recovery-key"))));
+            .orElseThrow(() ->
+                CommandFailure.notFound(
+                    "the head office has no intact backup of region %s%s"
+                        .formatted(
+                            region,
+                            at.map(time -> " up to " + ReadableTime.withSeconds(time))
+                                .orElse("; to start it with new keys, leave out --recovery-key"))));
     ByteArrayOutputStream content = new ByteArrayOutputStream();
     SealedBackup.Label label;
     try {
@@ -56,7 +54,7 @@ record ReencryptedKeyRing(BackupFileJson source, KeyRingId ringId, RecoveryKey k
     } catch (IOException e) {
       // Decryption failed, so check whether the recovery key is wrong. Do not check this earlier,
       // because an outdated recovery key can still decrypt an older backup.
-      BackupDownloader unused = downloader.requireCurrentKey();
+      var _ = downloader.requireCurrentKey();
       throw e;
     }
     RecoveryKey key = RecoveryKey.generate();

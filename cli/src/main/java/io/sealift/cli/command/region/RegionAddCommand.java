@@ -136,7 +136,7 @@ public final class RegionAddCommand extends ClientCommand {
   private void requireAccount(ApiClient client)
       throws IOException, InterruptedException, CommandFailure {
     if (imagesOf != null && !imagesOf.equals(SiteApi.NewJoinToken.NO_ACCOUNT)) {
-      var unused = AccountListCommand.accounts(client, Optional.of(imagesOf));
+      var _ = AccountListCommand.accounts(client, Optional.of(imagesOf));
     }
   }
 
@@ -244,11 +244,10 @@ public final class RegionAddCommand extends ClientCommand {
     commandOutput.line(token.command());
     token
         .imagesOf()
-        .ifPresent(
-            account ->
-                printNote(
-                    "The machine can then pull the images of account %s in %s."
-                        .formatted(account, id)));
+        .ifPresent(account ->
+            printNote(
+                "The machine can then pull the images of account %s in %s."
+                    .formatted(account, id)));
     if (token.url().startsWith("https://127.0.0.1:")) {
       printNote(
           "No other machine can reach this address. With 'sealift up', restart it with all regions"

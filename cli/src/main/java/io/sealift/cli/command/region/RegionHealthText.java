@@ -18,12 +18,11 @@ public final class RegionHealthText {
         ? "missing"
         : region
             .store()
-            .map(
-                store ->
-                    kindAndHealth(
-                        store.kind(),
-                        store.problem(),
-                        store.writeProblem().isPresent() ? "reads only" : "ok"))
+            .map(store ->
+                kindAndHealth(
+                    store.kind(),
+                    store.problem(),
+                    store.writeProblem().isPresent() ? "reads only" : "ok"))
             .orElse("unknown");
   }
 

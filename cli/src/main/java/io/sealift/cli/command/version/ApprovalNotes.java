@@ -39,7 +39,7 @@ public final class ApprovalNotes {
                 .filter(obstacle -> obstacle.failed() || approval.releaseAt().isPresent())
                 .map(obstacle -> "  " + obstacle.reason())
                 .toList()));
-    return lines;
+    return List.copyOf(lines);
   }
 
   /** Returns clauses, each after a semicolon, about a ready version's pilots and its release. */
@@ -57,12 +57,9 @@ public final class ApprovalNotes {
         + version
             .approval()
             .flatMap(VersionJson.Approval::releaseAt)
-            .map(
-                at ->
-                    "; its release follows when the pilots' hosts report success"
-                        + (at.isAfter(now)
-                            ? ", but not before " + ReadableTime.local(at, now)
-                            : ""))
+            .map(at ->
+                "; its release follows when the pilots' hosts report success"
+                    + (at.isAfter(now) ? ", but not before " + ReadableTime.local(at, now) : ""))
             .orElse("; after your test: " + hints.command("image release", reference));
   }
 
@@ -70,10 +67,9 @@ public final class ApprovalNotes {
   static String ofRule(NameJson.Rule rule) {
     return rule.pilots().map(pilots -> "; pilots: " + ShortList.of(pilots)).orElse("")
         + rule.releaseAfterSeconds()
-            .map(
-                seconds ->
-                    "; release after %s and their hosts' success"
-                        .formatted(QuantityFormat.duration(seconds)))
+            .map(seconds ->
+                "; release after %s and their hosts' success"
+                    .formatted(QuantityFormat.duration(seconds)))
             .orElse(rule.manual() ? "; manual release" : "");
   }
 

@@ -28,18 +28,15 @@ final class HostNotes {
     // A pilot's host is behind while it has only the latest version, but it still has that one.
     long latestCount =
         hosts.stream()
-            .filter(
-                host ->
-                    !host.state().is(FollowerState.UNKNOWN)
-                        && !host.state().is(FollowerState.SILENT))
+            .filter(host ->
+                !host.state().is(FollowerState.UNKNOWN) && !host.state().is(FollowerState.SILENT))
             .filter(host -> host.version().isPresent() && host.version().equals(imageName.latest()))
             .count();
     long pilotCount =
         hosts.stream()
-            .filter(
-                host ->
-                    host.state().is(FollowerState.CURRENT)
-                        && host.version().orElse(0) > imageName.latest().orElse(0))
+            .filter(host ->
+                host.state().is(FollowerState.CURRENT)
+                    && host.version().orElse(0) > imageName.latest().orElse(0))
             .count();
     String latest = imageName.latest().map(number -> ":" + number).orElse("");
     long unknownCount =

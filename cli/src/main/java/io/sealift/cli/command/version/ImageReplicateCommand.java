@@ -222,10 +222,8 @@ public final class ImageReplicateCommand extends ClientCommand {
     }
     if (targets != null
         && targets.stream()
-            .anyMatch(
-                text ->
-                    text.startsWith(ALL + "=")
-                        && !text.endsWith("=" + EncryptionKeyChoice.DEFAULT))) {
+            .anyMatch(text ->
+                text.startsWith(ALL + "=") && !text.endsWith("=" + EncryptionKeyChoice.DEFAULT))) {
       printNote("a region that is added later gets its default key, until you repeat this command");
     }
     if (dryRun) {
@@ -350,12 +348,10 @@ public final class ImageReplicateCommand extends ClientCommand {
       regions.computeIfAbsent(copy.version(), version -> new ArrayList<>()).add(copy.region());
     }
     List<String> lines = new ArrayList<>();
-    regions.forEach(
-        (version, versionRegions) ->
-            lines.add(
-                "%s:%s %s %s"
-                    .formatted(
-                        prefix, version, preposition, ShortList.of(versionRegions) + suffix)));
+    regions.forEach((version, versionRegions) ->
+        lines.add(
+            "%s:%s %s %s"
+                .formatted(prefix, version, preposition, ShortList.of(versionRegions) + suffix)));
     ShortList.lines(lines).forEach(commandOutput::line);
   }
 

@@ -132,9 +132,8 @@ final class ImageVersionTable {
           regions.isEmpty()
               ? List.of(summary(row))
               : regions.stream()
-                  .map(
-                      region ->
-                          row.copies().containsKey(region) ? cell(row.copies().get(region)) : "-")
+                  .map(region ->
+                      row.copies().containsKey(region) ? cell(row.copies().get(region)) : "-")
                   .toList());
       if (labelLength > 0) {
         line.add(TerminalWidth.truncate(label(row), labelLength));
@@ -243,10 +242,9 @@ final class ImageVersionTable {
     if (row.version().deleteAt().isPresent()) {
       notes.add(
           timeUntilDeletion(row.version(), now)
-              .map(
-                  time ->
-                      "%s has expired, and is deleted %s unless it is pinned or in use"
-                          .formatted(name, time))
+              .map(time ->
+                  "%s has expired, and is deleted %s unless it is pinned or in use"
+                      .formatted(name, time))
               .orElse(name + " has expired"));
     }
     List<VersionCopy> copies =
@@ -256,10 +254,8 @@ final class ImageVersionTable {
     notes.addAll(
         ShortList.lines(
             RegionProgress.byReason(copies, hints).entrySet().stream()
-                .map(
-                    group ->
-                        "%s in %s: %s"
-                            .formatted(name, ShortList.of(group.getValue()), group.getKey()))
+                .map(group ->
+                    "%s in %s: %s".formatted(name, ShortList.of(group.getValue()), group.getKey()))
                 .toList()));
   }
 
@@ -272,12 +268,8 @@ final class ImageVersionTable {
   static Optional<String> describeRule(NameJson imageName) {
     return imageName
         .rule()
-        .map(
-            rule ->
-                imageName.name()
-                    + " goes to "
-                    + describeRule(rule)
-                    + unsignedLatestWarning(imageName));
+        .map(rule ->
+            imageName.name() + " goes to " + describeRule(rule) + unsignedLatestWarning(imageName));
   }
 
   private static String describeRule(NameJson.Rule rule) {
@@ -308,12 +300,11 @@ final class ImageVersionTable {
             ? ""
             : "; waits %s for an absent region".formatted(maxWait))
         + rule.trust()
-            .map(
-                keys ->
-                    "; needs the signature of "
-                        + keys.stream()
-                            .map(key -> key.name().orElse(key.fingerprint()))
-                            .collect(Collectors.joining(" or ")))
+            .map(keys ->
+                "; needs the signature of "
+                    + keys.stream()
+                        .map(key -> key.name().orElse(key.fingerprint()))
+                        .collect(Collectors.joining(" or ")))
             .orElse("")
         + ApprovalNotes.ofRule(rule)
         + rule.transfer().map(mode -> "; " + mode + " transfer").orElse("")
@@ -323,10 +314,9 @@ final class ImageVersionTable {
   static String describeLatest(NameJson imageName) {
     return imageName
         .latest()
-        .map(
-            number ->
-                "latest is %s:%s%s"
-                    .formatted(imageName.name(), number, unsignedLatestWarning(imageName)))
+        .map(number ->
+            "latest is %s:%s%s"
+                .formatted(imageName.name(), number, unsignedLatestWarning(imageName)))
         .orElse(imageName.name() + " has no released version");
   }
 
@@ -338,15 +328,13 @@ final class ImageVersionTable {
             .toList();
     return imageName.versions().stream()
         .filter(version -> version.latest() && !keys.isEmpty())
-        .filter(
-            version ->
-                version.signatures().orElse(List.of()).stream()
-                    .noneMatch(signature -> keys.contains(signature.signer())))
+        .filter(version ->
+            version.signatures().orElse(List.of()).stream()
+                .noneMatch(signature -> keys.contains(signature.signer())))
         .findFirst()
-        .map(
-            version ->
-                "; hosts with --trust refuse %s:%d until a key of the rule signs it with 'image sign'"
-                    .formatted(imageName.name(), version.version()))
+        .map(version ->
+            "; hosts with --trust refuse %s:%d until a key of the rule signs it with 'image sign'"
+                .formatted(imageName.name(), version.version()))
         .orElse("");
   }
 }

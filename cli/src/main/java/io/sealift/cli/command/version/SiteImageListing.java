@@ -28,7 +28,8 @@ record SiteImageListing(SiteImageCatalog catalog, Optional<String> search) {
   List<NameJson> names(boolean isShared) {
     return entries(isShared)
         .sorted(
-            Comparator.comparing((SiteImage siteImage) -> siteImage.image().version()).reversed())
+            Comparator.comparingInt((SiteImage siteImage) -> siteImage.image().version())
+                .reversed())
         .collect(
             Collectors.groupingBy(
                 siteImage -> ImageNames.name(siteImage.image()), TreeMap::new, Collectors.toList()))

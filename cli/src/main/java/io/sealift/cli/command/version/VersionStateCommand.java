@@ -85,10 +85,9 @@ public class VersionStateCommand extends ClientCommand {
     boolean isReleasePending =
         route.equals(VersionApi.RELEASE_VERSION)
             && imageName.versions().stream()
-                .anyMatch(
-                    candidate ->
-                        candidate.version() == image.version()
-                            && !candidate.state().is(VersionState.RELEASED));
+                .anyMatch(candidate ->
+                    candidate.version() == image.version()
+                        && !candidate.state().is(VersionState.RELEASED));
     commandOutput.line(
         "%s is %s; %s"
             .formatted(
@@ -101,14 +100,12 @@ public class VersionStateCommand extends ClientCommand {
       adviseAfterWithdrawal(imageName, image);
     } else if (route.equals(VersionApi.RELEASE_VERSION) && !isReleasePending) {
       imageName.versions().stream()
-          .filter(
-              candidate ->
-                  candidate.version() == image.version() && !candidate.waitsFor().isEmpty())
-          .forEach(
-              candidate ->
-                  printNote(
-                      "not yet in %s; hosts there keep their version until it arrives"
-                          .formatted(ShortList.of(candidate.waitsFor()))));
+          .filter(candidate ->
+              candidate.version() == image.version() && !candidate.waitsFor().isEmpty())
+          .forEach(candidate ->
+              printNote(
+                  "not yet in %s; hosts there keep their version until it arrives"
+                      .formatted(ShortList.of(candidate.waitsFor()))));
     }
   }
 
@@ -135,9 +132,8 @@ public class VersionStateCommand extends ClientCommand {
           .warnOfLaggingSites(
               region ->
                   imageName.versions().stream()
-                      .anyMatch(
-                          candidate ->
-                              regions(imageName, candidate.version()).contains(region.value())),
+                      .anyMatch(candidate ->
+                          regions(imageName, candidate.version()).contains(region.value())),
               "may still serve a withdrawn version as " + imageName.name());
     }
     if (route.equals(VersionApi.RELEASE_VERSION)) {

@@ -44,11 +44,10 @@ record BackingFile(NbdAddress export, long sizeBytes) {
     // accepts it is another program, which ignores export names.
     Optional<String> problem =
         probeExport(export, sizeBytes)
-            .or(
-                () ->
-                    probeExport(new NbdAddress("none", export.socket()), sizeBytes).isPresent()
-                        ? Optional.empty()
-                        : Optional.of("it belongs to another program"));
+            .or(() ->
+                probeExport(new NbdAddress("none", export.socket()), sizeBytes).isPresent()
+                    ? Optional.empty()
+                    : Optional.of("it belongs to another program"));
     if (problem.isPresent()) {
       throw CommandFailure.refused(
               "--linked: %s does not serve %s (%s)"

@@ -156,7 +156,7 @@ public final class DiskCreateCommand extends ClientCommand {
   private static void requireHeadOffice(ApiClient client, ImageJson image)
       throws IOException, InterruptedException, CommandFailure {
     try {
-      var unused = client.call(ImageApi.GET_IMAGE.of(image.imageId()));
+      var _ = client.call(ImageApi.GET_IMAGE.of(image.imageId()));
     } catch (NoCoordinatorException e) {
       throw CommandFailure.failed(
           "--linked: a hold needs the head office, but no cluster answers at %s; wait, or leave out --linked"
@@ -185,15 +185,14 @@ public final class DiskCreateCommand extends ClientCommand {
       BackingFile backing = BackingFile.at(socket, image, diskIndex);
       writer.link(backing.export(), backing.sizeBytes());
     }
-    secret.ifPresent(
-        passphrase ->
-            printNote(
-                "%s opens only with %s and the key '%s' of region %s"
-                    .formatted(
-                        file(diskIndex),
-                        VmDiskFile.keyFileOf(file(diskIndex)),
-                        passphrase.keyName(),
-                        image.region().value())));
+    secret.ifPresent(passphrase ->
+        printNote(
+            "%s opens only with %s and the key '%s' of region %s"
+                .formatted(
+                    file(diskIndex),
+                    VmDiskFile.keyFileOf(file(diskIndex)),
+                    passphrase.keyName(),
+                    image.region().value())));
     return new VmDiskFile(
         file(diskIndex),
         new VmDiskFile.KeyFile(
@@ -237,7 +236,7 @@ public final class DiskCreateCommand extends ClientCommand {
       throws IOException, InterruptedException, CommandFailure {
     try (ProgressDisplay display = progress();
         RemoteImagePool images =
-            new RemoteImagePool(sites, image.region().value(), unused -> true, messages());
+            new RemoteImagePool(sites, image.region().value(), _ -> true, messages());
         RemoteImage remoteImage = images.open(image.imageId())) {
       String label = String.valueOf(file(diskIndex).getFileName());
       new RemoteDiskCopier(

@@ -66,11 +66,10 @@ public final class DiskDetachCommand extends ClientCommand {
     List<ImageHold> matchingHolds =
         holdClient
             .findHolds(disk)
-            .orElseThrow(
-                () ->
-                    CommandFailure.notFound(
-                        "there is no image %s for this access key; a deleted image has no holds"
-                            .formatted(image)));
+            .orElseThrow(() ->
+                CommandFailure.notFound(
+                    "there is no image %s for this access key; a deleted image has no holds"
+                        .formatted(image)));
     for (ImageHold hold : matchingHolds) {
       if (DiskHoldClient.isHoldOf(disk, hold)) {
         remove(holdClient, image, hold.holdId());

@@ -28,10 +28,8 @@ public final class DiskKeyCommand extends ClientCommand {
     String passphrase =
         VmDiskFile.read(file)
             .passphrase(siteRouter(client))
-            .orElseThrow(
-                () ->
-                    CommandFailure.refused(
-                        file + " was created with --plain, and has no passphrase"));
+            .orElseThrow(() ->
+                CommandFailure.refused(file + " was created with --plain, and has no passphrase"));
     SecretOutput.protect(messages());
     commandOutput.result(Map.of("passphrase", passphrase));
     if (!commandOutput.asJson()) {

@@ -22,13 +22,12 @@ record HypervisorDiskOptions(
    */
   List<String> libvirtSecret() {
     return keyCommand
-        .map(
-            command ->
-                List.of(
-                    "echo '<secret ephemeral=\"yes\" private=\"yes\"><uuid>%s</uuid></secret>' | virsh secret-define /dev/stdin"
-                        .formatted(diskId),
-                    "%s | virsh secret-set-value %s --plain --file /dev/stdin"
-                        .formatted(command, diskId)))
+        .map(command ->
+            List.of(
+                "echo '<secret ephemeral=\"yes\" private=\"yes\"><uuid>%s</uuid></secret>' | virsh secret-define /dev/stdin"
+                    .formatted(diskId),
+                "%s | virsh secret-set-value %s --plain --file /dev/stdin"
+                    .formatted(command, diskId)))
         .orElse(List.of());
   }
 

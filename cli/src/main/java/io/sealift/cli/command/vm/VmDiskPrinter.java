@@ -43,7 +43,7 @@ record VmDiskPrinter(CommandLine.Model.CommandSpec spec, CommandOutput commandOu
               realPath,
               id,
               disk.isLinked(),
-              disk.content().wrapped().map(unused -> keyCommand(realPath)));
+              disk.content().wrapped().map(_ -> keyCommand(realPath)));
       secrets.addAll(options.libvirtSecret());
       virtInstall.add(options.virtInstall());
       qemu.add(options.qemu(disks.indexOf(disk)));

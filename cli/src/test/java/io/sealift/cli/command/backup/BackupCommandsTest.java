@@ -76,8 +76,7 @@ class BackupCommandsTest extends WithCoordinator {
     assertEnded(run, 0, "");
     RecoveryKey once = RecoveryKey.findInToken(run.json().path("token").asText()).orElseThrow();
     List<JsonNode> bodies = proxy.bodies("POST .*");
-    SealedBackup ring =
-        SealedBackup.decode("ring", bodies.get(bodies.size() - 1).path("keyRing").asText());
+    SealedBackup ring = SealedBackup.decode("ring", bodies.getLast().path("keyRing").asText());
     assertThat(ring.content(once, once.headOfficeSigner().publicKey())).containsExactly(7);
     assertThat(once.text()).isNotEqualTo(recoveryKey);
     assertThat(bodies.toString()).doesNotContain(once.text().substring(5, 69));

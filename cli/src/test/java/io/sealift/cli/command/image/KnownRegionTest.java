@@ -72,11 +72,10 @@ final class KnownRegionTest extends WithCoordinator {
     useKeyOfWest();
     List<String> lines = new ArrayList<>();
     UserMessages messages =
-        UserMessages.to(
-            line -> {
-              lines.add(line);
-              engine.recover("west");
-            });
+        UserMessages.to(line -> {
+          lines.add(line);
+          engine.recover("west");
+        });
 
     new FollowedImageLookup(client(), "web").await(new RegionId("west"), messages);
 

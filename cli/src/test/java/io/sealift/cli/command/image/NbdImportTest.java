@@ -118,7 +118,7 @@ class NbdImportTest extends WithTransfers {
     serve(NBDKIT + "file disk");
     interruptAt(3);
     CliRun first = importing("--connections=1");
-    boolean unused = Thread.interrupted();
+    var _ = Thread.interrupted();
     assertThat(first.err()).contains("to continue", url);
     agent.fault = request -> 0;
     if (changed) {

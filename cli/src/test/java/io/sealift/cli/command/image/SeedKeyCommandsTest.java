@@ -55,7 +55,7 @@ class SeedKeyCommandsTest extends WithTransfers {
   void itsSuccessorContinuesAnInterruptedSeed() {
     interruptAt(1);
     assertThat(run("image import " + file).exitCode()).isNotZero();
-    boolean unused = Thread.interrupted();
+    var _ = Thread.interrupted();
     agent.fault = request -> 0;
     use("account key-rotate alice " + key.id());
 
@@ -93,7 +93,7 @@ class SeedKeyCommandsTest extends WithTransfers {
     key = MemoryCoordinator.ALICE;
     interruptAt(1);
     assertThat(importing(disk("next.raw", 4L * BLOCK, 1)).exitCode()).isNotZero();
-    boolean unused = Thread.interrupted();
+    var _ = Thread.interrupted();
     String job = json("job list --state running").findValue("jobId").asText();
 
     for (ThrowingCallable call :

@@ -106,7 +106,7 @@ class UploadTest extends WithTransfers {
               size -> new SnapshotGeometry(size, BLOCK, 4 * BLOCK),
               Optional.empty(),
               (done, total) -> {});
-      var unused =
+      var _ =
           new ImageUpload(hashed, 1, Duration.ofMinutes(1), TransferMode.PLAIN)
               .run(
                   AgentTransferPermit.ofUpload(

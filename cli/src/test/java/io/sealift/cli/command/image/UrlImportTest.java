@@ -157,7 +157,7 @@ class UrlImportTest extends WithTransfers {
     server.answer(file(DISK));
     interruptAt(1);
     CliRun first = importing(secretUrl, "--checksum", "sha256:" + sum("SHA-256"));
-    boolean unused = Thread.interrupted();
+    var _ = Thread.interrupted();
     for (Path file : cached()) {
       assertThat(file + Files.readString(file)).doesNotContain("secret");
     }

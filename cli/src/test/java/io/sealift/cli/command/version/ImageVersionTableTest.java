@@ -63,11 +63,10 @@ class ImageVersionTableTest extends WithCoordinator {
         answer -> {
           answer
               .findParents("imageId")
-              .forEach(
-                  copy ->
-                      ((ObjectNode) copy)
-                          .put("state", "UNREACHABLE")
-                          .put("reason", "region south is offline"));
+              .forEach(copy ->
+                  ((ObjectNode) copy)
+                      .put("state", "UNREACHABLE")
+                      .put("reason", "region south is offline"));
           if (answer.at("/names/0/versions") instanceof ArrayNode versions) {
             versions.add(versions.get(0).<ObjectNode>deepCopy().put("version", 2));
           }

@@ -58,11 +58,10 @@ class VersionCommandsTest extends WithCoordinator {
     String job = copying("west");
     List<String> notes = new ArrayList<>();
     WaitReasonTracker waits =
-        new WaitReasonTracker(
-            line -> {
-              notes.add(line);
-              Thread.currentThread().interrupt();
-            });
+        new WaitReasonTracker(line -> {
+          notes.add(line);
+          Thread.currentThread().interrupt();
+        });
     ApiClient client =
         new ApiClient(
             new ClientSettings(URI.create(proxy.endpoint()), key),

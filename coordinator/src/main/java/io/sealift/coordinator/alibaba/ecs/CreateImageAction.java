@@ -69,10 +69,9 @@ record CreateImageAction(EcsActionContext context) {
             traits(parameters),
             context.clientToken(parameters));
     if (call.isDryRun()) {
-      throw context.dryRun(
-          state ->
-              CreateImageValidator.create(
-                  state, context.policy(), call.account(), request, call.now()));
+      throw context.dryRun(state ->
+          CreateImageValidator.create(
+              state, context.policy(), call.account(), request, call.now()));
     }
     return call.send(new CreateImage(request), id -> new ResponseFields().put("ImageId", id));
   }
@@ -140,11 +139,10 @@ record CreateImageAction(EcsActionContext context) {
     }
     // Insert each data disk that has a device name at its index (/dev/xvdb is first). Disks without
     // a device name take the remaining places.
-    dataByDevice.forEach(
-        (device, id) ->
-            dataSnapshotIds.add(Math.min(dataDiskIndex(device), dataSnapshotIds.size()), id));
+    dataByDevice.forEach((device, id) ->
+        dataSnapshotIds.add(Math.min(dataDiskIndex(device), dataSnapshotIds.size()), id));
     snapshotIds.addAll(dataSnapshotIds);
-    return snapshotIds;
+    return List.copyOf(snapshotIds);
   }
 
   private static int dataDiskIndex(String device) {

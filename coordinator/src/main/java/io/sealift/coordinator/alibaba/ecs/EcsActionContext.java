@@ -149,10 +149,9 @@ public record EcsActionContext(
 
   static boolean hasTags(Map<String, String> tags, Map<String, String> requiredTags) {
     return requiredTags.entrySet().stream()
-        .allMatch(
-            tag ->
-                tag.getValue().isEmpty()
-                    ? tags.containsKey(tag.getKey())
-                    : tag.getValue().equals(tags.get(tag.getKey())));
+        .allMatch(tag ->
+            tag.getValue().isEmpty()
+                ? tags.containsKey(tag.getKey())
+                : tag.getValue().equals(tags.get(tag.getKey())));
   }
 }

@@ -133,9 +133,8 @@ record ImageActions(EcsActionContext context) {
             parameters.list("AddAccount"),
             parameters.list("RemoveAccount"));
     if (call.isDryRun()) {
-      throw context.dryRun(
-          state ->
-              ImageChangeValidator.checkShare(state, context.policy(), call.account(), command));
+      throw context.dryRun(state ->
+          ImageChangeValidator.checkShare(state, context.policy(), call.account(), command));
     }
     return call.send(command);
   }
@@ -148,17 +147,15 @@ record ImageActions(EcsActionContext context) {
     }
     List<Share> shares =
         context
-            .read(
-                state ->
-                    state
-                        .image(id)
-                        .filter(image -> image.account().equals(call.account()))
-                        .filter(image -> image.region().equals(region))
-                        .map(image -> state.shares().of(image)))
-            .orElseThrow(
-                () ->
-                    new RpcException(
-                        404, "InvalidImageId.NotFound", "The specified ImageId does not exist."));
+            .read(state ->
+                state
+                    .image(id)
+                    .filter(image -> image.account().equals(call.account()))
+                    .filter(image -> image.region().equals(region))
+                    .map(image -> state.shares().of(image)))
+            .orElseThrow(() ->
+                new RpcException(
+                    404, "InvalidImageId.NotFound", "The specified ImageId does not exist."));
     Paging.Page<Share> page = Paging.byNumber(call.parameters(), shares);
     page.head().put("RegionId", region.value()).put("ImageId", id);
     return page.list("Accounts", "Account", ImageActions::shareFields)
@@ -192,13 +189,12 @@ record ImageActions(EcsActionContext context) {
             .build();
     Set<CopyOption> options = CopyOption.ECS;
     if (call.isDryRun()) {
-      throw context.dryRun(
-          state -> {
-            CopyKeyRestrictions.requireCommand(
-                state, call.identity().accessKeyId(), new SubmitCopy(request, options));
-            new CopyRequestValidator(state, context.policy(), 1, call.account())
-                .check(request, options);
-          });
+      throw context.dryRun(state -> {
+        CopyKeyRestrictions.requireCommand(
+            state, call.identity().accessKeyId(), new SubmitCopy(request, options));
+        new CopyRequestValidator(state, context.policy(), 1, call.account())
+            .check(request, options);
+      });
     }
     return call.send(
         new SubmitCopy(request, options),

@@ -86,10 +86,9 @@ final class ImageFilter {
    */
   private Set<Relation> relationsToSearch(ClusterState state) {
     return bareName
-            .filter(
-                namePart ->
-                    state.names().of(viewer).stream()
-                        .anyMatch(nameId -> nameId.name().contains(namePart)))
+            .filter(namePart ->
+                state.names().of(viewer).stream()
+                    .anyMatch(nameId -> nameId.name().contains(namePart)))
             .isPresent()
         ? Set.of(Relation.OWN)
         : relations;
@@ -153,10 +152,8 @@ final class ImageFilter {
     if (!requestedStatuses.isEmpty() && !requestedStatuses.contains("ALL")) {
       statuses.removeIf(status -> !requestedStatuses.contains(ImageResponseMapper.status(status)));
     }
-    usable.ifPresent(
-        value ->
-            statuses.removeIf(
-                status -> ImageResponseMapper.USABLE_STATUSES.contains(status) != value));
+    usable.ifPresent(value ->
+        statuses.removeIf(status -> ImageResponseMapper.USABLE_STATUSES.contains(status) != value));
   }
 
   private void parseNameFilters(RpcParameters parameters) {

@@ -44,7 +44,7 @@ record ImageResponseMapper(
   }
 
   static long gibibytes(long bytes) {
-    return (bytes + GIB - 1) / GIB;
+    return Math.ceilDiv(bytes, GIB);
   }
 
   ResponseFields of(Image storedImage) {

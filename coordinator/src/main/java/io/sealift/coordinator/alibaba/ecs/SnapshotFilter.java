@@ -51,9 +51,8 @@ final class SnapshotFilter {
             : ids.stream()
                 .distinct()
                 .flatMap(id -> state.snapshot(id).stream())
-                .filter(
-                    snapshot ->
-                        snapshot.account().equals(viewer) && snapshot.region().equals(region))
+                .filter(snapshot ->
+                    snapshot.account().equals(viewer) && snapshot.region().equals(region))
                 .sorted(SnapshotIndex.NEWEST_FIRST)
                 .toList();
     return conditions.select(state, candidates);

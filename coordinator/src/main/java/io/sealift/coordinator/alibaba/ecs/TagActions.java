@@ -266,10 +266,9 @@ record TagActions(EcsActionContext context) {
         new TreeSet<>(Comparator.comparing(ResourceTag::key).thenComparing(ResourceTag::value));
     context
         .replica()
-        .visit(
-            state ->
-                resourceTypes.forEach(
-                    resourceType -> tags.addAll(findTags(state, call, resourceType, query))));
+        .visit(state ->
+            resourceTypes.forEach(
+                resourceType -> tags.addAll(findTags(state, call, resourceType, query))));
     return Paging.byNumber(parameters, List.copyOf(tags)).list("Tags", "Tag", ResourceTag::fields);
   }
 
@@ -295,12 +294,11 @@ record TagActions(EcsActionContext context) {
         .of(ownedResources, state::image)
         .filter(image -> image.account().equals(call.account()))
         .filter(image -> image.region().equals(query.region()))
-        .flatMap(
-            image ->
-                query.of(
-                    image.imageId().value(),
-                    image.attributes().resourceGroup(),
-                    image.attributes().tags()));
+        .flatMap(image ->
+            query.of(
+                image.imageId().value(),
+                image.attributes().resourceGroup(),
+                image.attributes().tags()));
   }
 
   private static Stream<ResourceTag> snapshotTags(
@@ -310,12 +308,9 @@ record TagActions(EcsActionContext context) {
         .filter(snapshot -> snapshot.account().equals(call.account()))
         .filter(snapshot -> snapshot.region().equals(query.region()))
         .map(snapshot -> SnapshotAttributes.of(state, snapshot.snapshotId()))
-        .flatMap(
-            attributes ->
-                query.of(
-                    attributes.snapshotId().value(),
-                    attributes.resourceGroup(),
-                    attributes.tags()));
+        .flatMap(attributes ->
+            query.of(
+                attributes.snapshotId().value(), attributes.resourceGroup(), attributes.tags()));
   }
 
   private CompletionStage<ResponseFields> join(RpcCall call) {

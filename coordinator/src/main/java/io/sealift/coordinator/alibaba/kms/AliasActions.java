@@ -55,12 +55,11 @@ record AliasActions(KmsActionContext context) {
 
   private ResponseFields list(RpcCall call, Predicate<KeyAlias> filter) {
     List<KeyAlias> aliases =
-        context.read(
-            state ->
-                state.all(KeyAlias.class, KeyAlias.KIND).stream()
-                    .filter(alias -> alias.account().equals(call.account()))
-                    .filter(filter)
-                    .toList());
+        context.read(state ->
+            state.all(KeyAlias.class, KeyAlias.KIND).stream()
+                .filter(alias -> alias.account().equals(call.account()))
+                .filter(filter)
+                .toList());
     return Paging.byNumber(call.parameters(), aliases)
         .list("Aliases", "Alias", AliasActions::aliasFields);
   }

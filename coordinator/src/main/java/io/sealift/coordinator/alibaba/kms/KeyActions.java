@@ -109,10 +109,8 @@ record KeyActions(KmsActionContext context) {
         .thenApply(KeyActions::keyIdOf)
         .thenCompose(keyId -> applyTags(call, keyId, tags))
         .thenCompose(keyId -> RotationInterval.saveSpelling(context, call, keyId))
-        .thenApply(
-            keyId ->
-                new ResponseFields()
-                    .put("KeyMetadata", context.metadata(context.key(call, keyId))));
+        .thenApply(keyId ->
+            new ResponseFields().put("KeyMetadata", context.metadata(context.key(call, keyId))));
   }
 
   private static Optional<String> description(RpcParameters parameters, String name) {
@@ -161,15 +159,14 @@ record KeyActions(KmsActionContext context) {
     RegionId region = context.region(call);
     KeyFilter filter = KeyFilter.of(call.parameters());
     List<KeyDescription> keys =
-        context.read(
-            state ->
-                state.references().keysIn(region).stream()
-                    .filter(key -> !key.isDestroyed())
-                    .map(RegionKey::description)
-                    .filter(key -> key.owner().equals(Optional.of(call.account())))
-                    .filter(filter::matches)
-                    .sorted(Comparator.comparing(KeyDescription::keyId))
-                    .toList());
+        context.read(state ->
+            state.references().keysIn(region).stream()
+                .filter(key -> !key.isDestroyed())
+                .map(RegionKey::description)
+                .filter(key -> key.owner().equals(Optional.of(call.account())))
+                .filter(filter::matches)
+                .sorted(Comparator.comparing(KeyDescription::keyId))
+                .toList());
     return Paging.byNumber(call.parameters(), keys)
         .list(
             "Keys",

@@ -64,10 +64,8 @@ record KeyFilter(Map<String, Set<String>> acceptedValues) {
   /** Returns whether the key matches. A property without values matches every key. */
   boolean matches(KeyDescription key) {
     return acceptedValues.entrySet().stream()
-        .allMatch(
-            entry ->
-                entry.getValue().isEmpty()
-                    || entry.getValue().contains(property(key, entry.getKey())));
+        .allMatch(entry ->
+            entry.getValue().isEmpty() || entry.getValue().contains(property(key, entry.getKey())));
   }
 
   private static String property(KeyDescription key, String name) {

@@ -40,9 +40,8 @@ final class KeyResponseMapper {
     fields.put("AutomaticRotation", rotation.nextAt().isPresent() ? "Enabled" : "Disabled");
     rotation
         .intervalSeconds()
-        .ifPresent(
-            seconds ->
-                fields.put("RotationInterval", RotationInterval.format(seconds, attributes)));
+        .ifPresent(seconds ->
+            fields.put("RotationInterval", RotationInterval.format(seconds, attributes)));
     rotation.nextAt().ifPresent(at -> fields.put("NextRotationDate", at));
     if (!rotation.madeAt().isEmpty()) {
       fields.put("LastRotationDate", versionCreatedAt(key, key.version()));

@@ -41,12 +41,10 @@ record KeyVersionActions(KmsActionContext context) {
     return context
         .executeOperation(
             call, new Command.ChangeKey(key.keyId().value(), KeyAction.ROTATE, Optional.empty()))
-        .thenApply(
-            operation -> {
-              KeyDescription rotated = context.key(call, key.keyId().value());
-              return new ResponseFields()
-                  .put("KeyVersion", versionFields(rotated, rotated.version()));
-            });
+        .thenApply(operation -> {
+          KeyDescription rotated = context.key(call, key.keyId().value());
+          return new ResponseFields().put("KeyVersion", versionFields(rotated, rotated.version()));
+        });
   }
 
   private ResponseFields describe(RpcCall call) {
@@ -56,12 +54,9 @@ record KeyVersionActions(KmsActionContext context) {
         IntStream.rangeClosed(1, key.version())
             .filter(number -> KeyResponseMapper.versionId(key, number).equals(versionId))
             .findFirst()
-            .orElseThrow(
-                () ->
-                    new RpcException(
-                        404,
-                        "Forbidden.KeyVersionNotFound",
-                        "The specified KeyVersion is not found."));
+            .orElseThrow(() ->
+                new RpcException(
+                    404, "Forbidden.KeyVersionNotFound", "The specified KeyVersion is not found."));
     return new ResponseFields().put("KeyVersion", versionFields(key, version));
   }
 

@@ -74,11 +74,8 @@ public record KmsActionContext(
   RegionId region(RpcCall call) {
     return requestedRegion(call)
         .or(() -> defaultRegion)
-        .or(
-            () ->
-                replica.regions().stream()
-                    .filter(region -> replica.regions().size() == 1)
-                    .findFirst())
+        .or(() ->
+            replica.regions().stream().filter(region -> replica.regions().size() == 1).findFirst())
         .orElseThrow(() -> RpcException.missing("RegionId"));
   }
 
@@ -132,18 +129,13 @@ public record KmsActionContext(
     }
     String aliasKey = KeyAlias.key(region(call), call.account(), idOrAlias);
     return replica
-        .read(
-            state ->
-                state
-                    .find(KeyAlias.class, aliasKey)
-                    .flatMap(
-                        alias ->
-                            new AccountScopedLookup(state, call.account())
-                                .key(alias.keyId().value())))
-        .orElseThrow(
-            () ->
-                new RpcException(
-                    404, "Forbidden.AliasNotFound", "The specified Alias is not found."));
+        .read(state ->
+            state
+                .find(KeyAlias.class, aliasKey)
+                .flatMap(alias ->
+                    new AccountScopedLookup(state, call.account()).key(alias.keyId().value())))
+        .orElseThrow(() ->
+            new RpcException(404, "Forbidden.AliasNotFound", "The specified Alias is not found."));
   }
 
   ResponseFields metadata(KeyDescription key) {

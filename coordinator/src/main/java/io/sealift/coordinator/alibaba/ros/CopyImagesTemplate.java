@@ -132,12 +132,11 @@ final class CopyImagesTemplate {
 
   private static String required(Map<String, String> parameters, String key) {
     return optional(parameters, key)
-        .orElseThrow(
-            () ->
-                new RpcException(
-                    400,
-                    "UserParameterMissing",
-                    "The Parameter (%s) was not provided.".formatted(key)));
+        .orElseThrow(() ->
+            new RpcException(
+                400,
+                "UserParameterMissing",
+                "The Parameter (%s) was not provided.".formatted(key)));
   }
 
   private static List<CopyTargetRequest> targets(Map<String, String> parameters) {

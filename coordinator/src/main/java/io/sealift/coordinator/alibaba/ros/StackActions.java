@@ -141,16 +141,15 @@ public record StackActions(EcsActionContext context) {
    * Answers {@code GetStackPolicy} with an empty policy, because Sealift does not support policies.
    */
   private ResponseFields policy(RpcCall call) {
-    RosStack unused = context.read(state -> requireStack(state, call));
+    RosStack _ = context.read(state -> requireStack(state, call));
     return new ResponseFields().put("StackPolicyBody", "");
   }
 
   private Map<String, String> tags(RpcCall call, String stackId) {
-    return context.read(
-        state ->
-            new RosStackValidator(state, call.account())
-                .requireStack(call.parameters().text("RegionId"), stackId)
-                .tags());
+    return context.read(state ->
+        new RosStackValidator(state, call.account())
+            .requireStack(call.parameters().text("RegionId"), stackId)
+            .tags());
   }
 
   private CompletionStage<ResponseFields> delete(RpcCall call) {
@@ -232,11 +231,8 @@ public record StackActions(EcsActionContext context) {
             .filter(stack -> ids.isEmpty() || ids.contains(stack.stackId()))
             .filter(stack -> names.isEmpty() || names.contains(stack.name()))
             .filter(stack -> group.isEmpty() || group.equals(stack.resourceGroup()))
-            .filter(
-                stack ->
-                    statuses.isEmpty()
-                        ? !stack.isDeleted()
-                        : statuses.contains(mapper.status(stack)))
+            .filter(stack ->
+                statuses.isEmpty() ? !stack.isDeleted() : statuses.contains(mapper.status(stack)))
             .sorted(NEWEST_FIRST);
     Paging.Page<RosStack> page = Paging.byNumber(parameters, matchingStacks.toList());
     return page.head().array("Stacks", page.items().stream().map(mapper::summary));

@@ -88,11 +88,8 @@ public final class ResponseFields {
       Map<String, String> entries, String keyField, String valueField) {
     return entries.entrySet().stream()
         .sorted(Map.Entry.comparingByKey())
-        .map(
-            entry ->
-                new ResponseFields()
-                    .put(keyField, entry.getKey())
-                    .put(valueField, entry.getValue()));
+        .map(entry ->
+            new ResponseFields().put(keyField, entry.getKey()).put(valueField, entry.getValue()));
   }
 
   /** Returns a copy with the other fields added. */

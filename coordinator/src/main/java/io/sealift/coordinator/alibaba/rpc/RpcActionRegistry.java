@@ -25,11 +25,10 @@ public final class RpcActionRegistry {
   ActionSpec require(String version, String name) {
     Optional<String> key = AlibabaProduct.ofVersion(version).map(product -> key(product, name));
     return key.map(actions::get)
-        .orElseThrow(
-            () ->
-                key.map(refusals::get)
-                    .map(message -> new RpcException(400, "UnsupportedOperation", message))
-                    .orElseGet(() -> RpcException.invalid("Action or Version")));
+        .orElseThrow(() ->
+            key.map(refusals::get)
+                .map(message -> new RpcException(400, "UnsupportedOperation", message))
+                .orElseGet(() -> RpcException.invalid("Action or Version")));
   }
 
   /**

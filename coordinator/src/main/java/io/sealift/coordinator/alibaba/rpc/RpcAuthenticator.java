@@ -89,14 +89,11 @@ public record RpcAuthenticator(
     }
     Instant date =
         SignatureDateParser.parse(timestamp)
-            .orElseThrow(
-                () ->
-                    new RpcException(
-                        400,
-                        "IllegalTimestamp",
-                        "The input parameter \"Timestamp\" "
-                            + SignatureDateParser.FORMAT_HINT
-                            + "."));
+            .orElseThrow(() ->
+                new RpcException(
+                    400,
+                    "IllegalTimestamp",
+                    "The input parameter \"Timestamp\" " + SignatureDateParser.FORMAT_HINT + "."));
     List<Map.Entry<String, String>> pairs = request.parameters();
     String method = request.request().method();
     Set<String> stringsToSign = new LinkedHashSet<>();

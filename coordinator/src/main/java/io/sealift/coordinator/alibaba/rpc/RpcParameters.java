@@ -81,13 +81,12 @@ public final class RpcParameters {
    */
   public Optional<Boolean> flag(String name) {
     return text(name)
-        .map(
-            value ->
-                switch (value) {
-                  case "true", "True" -> true;
-                  case "false", "False" -> false;
-                  default -> throw RpcException.invalid(name);
-                });
+        .map(value ->
+            switch (value) {
+              case "true", "True" -> true;
+              case "false", "False" -> false;
+              default -> throw RpcException.invalid(name);
+            });
   }
 
   /**
@@ -97,17 +96,16 @@ public final class RpcParameters {
    */
   public Optional<Integer> number(String name, int min, int max) {
     return text(name)
-        .map(
-            value -> {
-              if (!NUMBER.matcher(value).matches()) {
-                throw RpcException.invalid(name);
-              }
-              long number = Long.parseLong(value);
-              if (number < min || number > max) {
-                throw RpcException.invalid(name);
-              }
-              return (int) number;
-            });
+        .map(value -> {
+          if (!NUMBER.matcher(value).matches()) {
+            throw RpcException.invalid(name);
+          }
+          long number = Long.parseLong(value);
+          if (number < min || number > max) {
+            throw RpcException.invalid(name);
+          }
+          return (int) number;
+        });
   }
 
   /** Returns a value that must be one of these words. Throws {@code error} for any other value. */
@@ -132,16 +130,14 @@ public final class RpcParameters {
   public List<RpcParameters> objects(String name) {
     Pattern pattern = Pattern.compile(Pattern.quote(name) + "\\.([1-9][0-9]{0,3})\\.(.+)");
     TreeMap<Integer, Map<String, String>> byIndex = new TreeMap<>();
-    values.forEach(
-        (key, value) -> {
-          Matcher matcher = pattern.matcher(key);
-          if (matcher.matches()) {
-            byIndex
-                .computeIfAbsent(
-                    Integer.parseInt(matcher.group(1)), number -> new LinkedHashMap<>())
-                .put(matcher.group(2), value);
-          }
-        });
+    values.forEach((key, value) -> {
+      Matcher matcher = pattern.matcher(key);
+      if (matcher.matches()) {
+        byIndex
+            .computeIfAbsent(Integer.parseInt(matcher.group(1)), number -> new LinkedHashMap<>())
+            .put(matcher.group(2), value);
+      }
+    });
     return byIndex.values().stream().map(RpcParameters::new).toList();
   }
 

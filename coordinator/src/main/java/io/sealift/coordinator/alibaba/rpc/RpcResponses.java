@@ -87,15 +87,14 @@ final class RpcResponses {
 
   private static void appendEscaped(StringBuilder xml, String text) {
     text.codePoints()
-        .forEach(
-            c -> {
-              switch (c) {
-                case '&' -> xml.append("&amp;");
-                case '<' -> xml.append("&lt;");
-                case '>' -> xml.append("&gt;");
-                default -> xml.appendCodePoint(isValidXmlChar(c) ? c : '?');
-              }
-            });
+        .forEach(c -> {
+          switch (c) {
+            case '&' -> xml.append("&amp;");
+            case '<' -> xml.append("&lt;");
+            case '>' -> xml.append("&gt;");
+            default -> xml.appendCodePoint(isValidXmlChar(c) ? c : '?');
+          }
+        });
   }
 
   // Whether XML 1.0 allows this code point. Others are illegal even when escaped.

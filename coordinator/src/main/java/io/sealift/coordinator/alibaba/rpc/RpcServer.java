@@ -60,11 +60,10 @@ public final class RpcServer implements Handler<HttpServerRequest> {
           .body(exchange, bodyLimit::checkLength)
           .thenApply(body -> RpcRequest.of(exchange, head, body))
           .thenAccept(request -> handle(exchange, request))
-          .exceptionally(
-              failure -> {
-                refuse(exchange, RequestPipeline.unwrap(failure));
-                return null;
-              });
+          .exceptionally(failure -> {
+            refuse(exchange, RequestPipeline.unwrap(failure));
+            return null;
+          });
     } catch (RefusedException e) {
       refuse(exchange, e);
     }

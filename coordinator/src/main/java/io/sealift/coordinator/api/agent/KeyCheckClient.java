@@ -73,9 +73,8 @@ public final class KeyCheckClient {
         .request(agent.get(), "POST", KeyTestRequest.PATH, headers, TIMEOUT)
         .sendAsync(body, MAX_RESPONSE_BYTES)
         .orTimeout(TIMEOUT.toSeconds(), TimeUnit.SECONDS)
-        .handle(
-            (response, failure) ->
-                response == null ? Optional.of(FailureCode.NO_AGENT) : failureCodeOf(response));
+        .handle((response, failure) ->
+            response == null ? Optional.of(FailureCode.NO_AGENT) : failureCodeOf(response));
   }
 
   private static Optional<FailureCode> failureCodeOf(BufferedResponse response) {

@@ -36,11 +36,10 @@ public final class ConsoleServer {
   public void handle(HttpServerRequest request) {
     ConnectionGuard.GuardedConnection connection = ConnectionGuard.connectionOf(request);
     connection.awaitBody();
-    request.endHandler(
-        ended -> {
-          respond(request);
-          connection.responseSent();
-        });
+    request.endHandler(ended -> {
+      respond(request);
+      connection.responseSent();
+    });
   }
 
   private void respond(HttpServerRequest request) {

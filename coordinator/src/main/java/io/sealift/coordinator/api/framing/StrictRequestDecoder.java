@@ -57,8 +57,7 @@ public final class StrictRequestDecoder extends VertxHttpRequestDecoder {
         isInHead = false;
       }
     }
-    if (decoded.size() > firstNewIndex
-        && decoded.get(decoded.size() - 1) instanceof LastHttpContent) {
+    if (decoded.size() > firstNewIndex && decoded.getLast() instanceof LastHttpContent) {
       isInHead = true;
       hasSuspiciousWhitespace = false;
       isAfterLineEnd = false;

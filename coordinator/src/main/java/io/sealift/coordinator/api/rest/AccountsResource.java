@@ -74,11 +74,10 @@ public record AccountsResource(
     call.requireAdministrator();
     return Response.ok(
         new AccountsJson(
-            replica.read(
-                state ->
-                    state.all(Account.class, Account.KIND).stream()
-                        .map(account -> toJson(state, account))
-                        .toList())));
+            replica.read(state ->
+                state.all(Account.class, Account.KIND).stream()
+                    .map(account -> toJson(state, account))
+                    .toList())));
   }
 
   private AccountJson toJson(ClusterState state, Account account) {
@@ -87,16 +86,15 @@ public record AccountsResource(
         OpenEnum.of(account.role()),
         account.createdAt(),
         account.accessKeys().stream()
-            .map(
-                key ->
-                    new AccessKeyJson(
-                        key.id(),
-                        key.enabled(),
-                        key.scope().map(AccessScope::json),
-                        key.expiresAt(),
-                        key.description(),
-                        keyUses.lastUsedAt(state, key.id()),
-                        key.kafka()))
+            .map(key ->
+                new AccessKeyJson(
+                    key.id(),
+                    key.enabled(),
+                    key.scope().map(AccessScope::json),
+                    key.expiresAt(),
+                    key.description(),
+                    keyUses.lastUsedAt(state, key.id()),
+                    key.kafka()))
             .toList());
   }
 
@@ -172,7 +170,7 @@ public record AccountsResource(
   private CompletionStage<Response> createProducerKey(
       RestCall call, AddAccessKey command, AccessKey key) {
     // Validate the command first, so that a refused request leaves no topic behind.
-    var unused =
+    var _ =
         replica.read(state -> new AccountCommandValidator(state, call.account()).addKey(command));
     AccountId account = new AccountId(command.accountId());
     var role =
@@ -226,10 +224,9 @@ public record AccountsResource(
           "body", "regions and images must not be empty; leave them out for all");
     }
     return permission(body)
-        .map(
-            allow ->
-                new AccessScope(
-                    allow, body.regions().orElse(List.of()), body.images().orElse(List.of())));
+        .map(allow ->
+            new AccessScope(
+                allow, body.regions().orElse(List.of()), body.images().orElse(List.of())));
   }
 
   private CompletionStage<Response> disableAccessKey(RestCall call) {
@@ -239,22 +236,20 @@ public record AccountsResource(
     String key = call.id(ACCESS_KEY_ID, text -> text);
     // Count first, because the command removes these records.
     Optional<UndoneRecords> undone =
-        replica.read(
-            state ->
-                successor.isPresent()
-                    ? Optional.empty()
-                    : DisabledAccessKeyReader.of(state, account, key)
-                        .map(DisabledAccessKeyReader::undone));
+        replica.read(state ->
+            successor.isPresent()
+                ? Optional.empty()
+                : DisabledAccessKeyReader.of(state, account, key)
+                    .map(DisabledAccessKeyReader::undone));
     return sendKeyChange(
         call,
         new ChangeAccessKey(account, key, KeyChange.DISABLE, successor),
         id ->
             Response.ok(
-                replica.read(
-                    state ->
-                        DisabledAccessKeyReader.of(state, account, key)
-                            .orElseThrow()
-                            .describe(undone))));
+                replica.read(state ->
+                    DisabledAccessKeyReader.of(state, account, key)
+                        .orElseThrow()
+                        .describe(undone))));
   }
 
   private RouteHandler changeAccessKey(KeyChange change) {

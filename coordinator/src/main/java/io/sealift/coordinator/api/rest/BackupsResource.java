@@ -98,17 +98,16 @@ public record BackupsResource(ClusterBackupService backups) {
       throw RefusedException.invalid("signer", "does not belong to the new recovery key");
     }
     call.audit().addValue("recoveryKey", keys.current().fingerprint());
-    backups.changeRecovery(
-        current -> {
-          if (current.isPresent()
-              && Collections.indexOfSubList(keys.all(), current.get().keys().all()) != 0) {
-            throw RefusedException.conflict(
-                "recoveryKeys", "the cluster's present recovery key has not signed the new one");
-          }
-          return current
-              .filter(file -> file.keys().equals(keys))
-              .orElse(new PublicRecoveryKeyFile(keys, body.signer(), Optional.empty()));
-        });
+    backups.changeRecovery(current -> {
+      if (current.isPresent()
+          && Collections.indexOfSubList(keys.all(), current.get().keys().all()) != 0) {
+        throw RefusedException.conflict(
+            "recoveryKeys", "the cluster's present recovery key has not signed the new one");
+      }
+      return current
+          .filter(file -> file.keys().equals(keys))
+          .orElse(new PublicRecoveryKeyFile(keys, body.signer(), Optional.empty()));
+    });
     backups.requestBackup();
     return CompletableFuture.completedFuture(Response.empty());
   }
@@ -120,14 +119,13 @@ public record BackupsResource(ClusterBackupService backups) {
   private CompletionStage<Response> noteRecoveryKeyCheck(RestCall call) {
     call.requireAdministrator();
     String proof = call.body(RecoveryKeyProof.class).proof();
-    backups.changeRecovery(
-        current -> {
-          PublicRecoveryKeyFile file = current.orElseThrow(BackupsResource::noRecoveryKey);
-          if (!file.keys().current().isProvenBy(proof)) {
-            throw RefusedException.invalid("proof", "is not from the cluster's recovery key");
-          }
-          return file.withCheckedAt(file.checkedAt().or(() -> Optional.of(call.now())));
-        });
+    backups.changeRecovery(current -> {
+      PublicRecoveryKeyFile file = current.orElseThrow(BackupsResource::noRecoveryKey);
+      if (!file.keys().current().isProvenBy(proof)) {
+        throw RefusedException.invalid("proof", "is not from the cluster's recovery key");
+      }
+      return file.withCheckedAt(file.checkedAt().or(() -> Optional.of(call.now())));
+    });
     return CompletableFuture.completedFuture(Response.empty());
   }
 

@@ -45,16 +45,15 @@ public record DownloadsResource(TransferTicketIssuer ticketIssuer) {
     call.requireNoBody();
     ImageId id = call.id(ID, ImageId::new);
     TransferTicketIssuer.Downloads disks =
-        call.read(
-            state -> {
-              Image image = requireVisible(state, call, id);
-              // Skip the usability check if the caller is redirected to another copy, which happens
-              // after the caller has reported corrupt data from this one.
-              if (trustedSource(state, call, image).equals(image)) {
-                ImageUsabilityValidator.require(state, image);
-              }
-              return selectDownloads(state, call, image, defaultSource(state, call, image));
-            });
+        call.read(state -> {
+          Image image = requireVisible(state, call, id);
+          // Skip the usability check if the caller is redirected to another copy, which happens
+          // after the caller has reported corrupt data from this one.
+          if (trustedSource(state, call, image).equals(image)) {
+            ImageUsabilityValidator.require(state, image);
+          }
+          return selectDownloads(state, call, image, defaultSource(state, call, image));
+        });
     return CompletableFuture.completedFuture(
         Response.ok(ticketIssuer.issueDownloadTickets(call.identity(), disks, call.now())));
   }
@@ -68,11 +67,10 @@ public record DownloadsResource(TransferTicketIssuer ticketIssuer) {
     call.requireNoBody();
     ImageId id = call.id(ID, ImageId::new);
     TransferTicketIssuer.Downloads disks =
-        call.read(
-            state -> {
-              Image image = currentCopy(state, call, id);
-              return selectDownloads(state, call, image, defaultSource(state, call, image));
-            });
+        call.read(state -> {
+          Image image = currentCopy(state, call, id);
+          return selectDownloads(state, call, image, defaultSource(state, call, image));
+        });
     return CompletableFuture.completedFuture(
         Response.ok(ticketIssuer.issueDownloadTickets(call.identity(), disks, call.now())));
   }
@@ -175,10 +173,9 @@ public record DownloadsResource(TransferTicketIssuer ticketIssuer) {
         source
             .disks(state)
             .filter(disk -> disk.committed().isPresent())
-            .map(
-                disk ->
-                    new TransferTicketIssuer.Download(
-                        disk.snapshotId(), disk.geometry(), disk.digest()))
+            .map(disk ->
+                new TransferTicketIssuer.Download(
+                    disk.snapshotId(), disk.geometry(), disk.digest()))
             .toList(),
         rights,
         sourceNotice(image, defaultSource, source));

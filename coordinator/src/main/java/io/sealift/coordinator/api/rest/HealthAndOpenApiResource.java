@@ -36,10 +36,9 @@ public record HealthAndOpenApiResource(Supplier<Optional<String>> whyNotReady) {
   private Response ready(RestCall call) {
     whyNotReady
         .get()
-        .ifPresent(
-            reason -> {
-              throw RefusedException.unavailable("coordinator", reason);
-            });
+        .ifPresent(reason -> {
+          throw RefusedException.unavailable("coordinator", reason);
+        });
     return Response.ok(new StatusJson("ready"));
   }
 

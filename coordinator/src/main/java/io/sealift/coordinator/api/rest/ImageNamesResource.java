@@ -85,11 +85,9 @@ public record ImageNamesResource(ImageNameReader nameReader) {
         nameReader.names(call::read, call.account(), call.identity().scope(), query, call.now());
     List<NameJson> visibleNames =
         page.items().stream()
-            .map(
-                name ->
-                    name.mapRemedies(
-                        remedy ->
-                            AccessKeyRestrictions.remedyFor(call.identity(), name.owner(), remedy)))
+            .map(name ->
+                name.mapRemedies(remedy ->
+                    AccessKeyRestrictions.remedyFor(call.identity(), name.owner(), remedy)))
             .toList();
     return Response.ok(new NamesJson(visibleNames, page.total()));
   }
@@ -101,33 +99,30 @@ public record ImageNamesResource(ImageNameReader nameReader) {
     auditVersions(call, body.name(), ImageNamesResource::newestVersion);
     if (body.dryRun().orElse(false)) {
       ReplicationPlan plan =
-          call.read(
-              state ->
-                  plan(
-                      call,
-                      state,
-                      new ReplicationRuleValidator(state, nameReader.policy(), call.account())
-                          .check(body),
-                      List.of()));
+          call.read(state ->
+              plan(
+                  call,
+                  state,
+                  new ReplicationRuleValidator(state, nameReader.policy(), call.account())
+                      .check(body),
+                  List.of()));
       return CompletableFuture.completedFuture(Response.ok(plan));
     }
     List<Version> before =
-        call.read(
-            state ->
-                ImageReference.find(state, call.account(), body.name()).stream()
-                    .flatMap(reference -> reference.versions().newestFirst())
-                    .toList());
+        call.read(state ->
+            ImageReference.find(state, call.account(), body.name()).stream()
+                .flatMap(reference -> reference.versions().newestFirst())
+                .toList());
     return call.send(
         new ImageVersionCommand.Replicate(body),
         name -> {
           ReplicationPlan plan =
-              call.read(
-                  state ->
-                      plan(
-                          call,
-                          state,
-                          ImageNameRecord.of(state, new ImageNameId(call.account(), name)),
-                          before));
+              call.read(state ->
+                  plan(
+                      call,
+                      state,
+                      ImageNameRecord.of(state, new ImageNameId(call.account(), name)),
+                      before));
           return Response.ok(plan);
         });
   }
@@ -147,44 +142,37 @@ public record ImageNamesResource(ImageNameReader nameReader) {
     List<PlannedCopy> regionDeletions = new ArrayList<>();
     nameRecord
         .rule()
-        .ifPresent(
-            rule -> {
-              List<Version> releasable =
-                  new ReleasableVersions(versions, rule).dueForRelease(call.now());
-              releasable.forEach(version -> releases.add(version.number()));
-              RetainedVersions retained =
-                  RetainedVersions.of(
-                      versions,
-                      rule,
-                      version -> versions.isReleased(version) || releasable.contains(version));
-              for (VersionId version : retained.wanted()) {
-                retained.regions(version).stream()
-                    .filter(
-                        region ->
-                            versions
-                                .in(version, region)
-                                .filter(
-                                    image ->
-                                        image.isFinished() && !ImageVersions.isFailedOrLost(image))
-                                .isEmpty())
-                    .filter(
-                        region -> !ReplicationRetryPolicy.awaitsManualRetry(state, version, region))
-                    .forEach(region -> copies.add(new PlannedCopy(version.number(), region)));
-              }
-              for (VersionId version : versions.newestFirst().map(Version::id).toList()) {
-                if (retained.isExpired(version)) {
-                  deletions.add(version.number());
-                } else {
-                  versions
-                      .images(version)
-                      .filter(retained::isExpired)
-                      .forEach(
-                          image ->
-                              regionDeletions.add(
-                                  new PlannedCopy(version.number(), image.region())));
-                }
-              }
-            });
+        .ifPresent(rule -> {
+          List<Version> releasable =
+              new ReleasableVersions(versions, rule).dueForRelease(call.now());
+          releasable.forEach(version -> releases.add(version.number()));
+          RetainedVersions retained =
+              RetainedVersions.of(
+                  versions,
+                  rule,
+                  version -> versions.isReleased(version) || releasable.contains(version));
+          for (VersionId version : retained.wanted()) {
+            retained.regions(version).stream()
+                .filter(region ->
+                    versions
+                        .in(version, region)
+                        .filter(image -> image.isFinished() && !ImageVersions.isFailedOrLost(image))
+                        .isEmpty())
+                .filter(region -> !ReplicationRetryPolicy.awaitsManualRetry(state, version, region))
+                .forEach(region -> copies.add(new PlannedCopy(version.number(), region)));
+          }
+          for (VersionId version : versions.newestFirst().map(Version::id).toList()) {
+            if (retained.isExpired(version)) {
+              deletions.add(version.number());
+            } else {
+              versions
+                  .images(version)
+                  .filter(retained::isExpired)
+                  .forEach(image ->
+                      regionDeletions.add(new PlannedCopy(version.number(), image.region())));
+            }
+          }
+        });
     for (Version previous : before) {
       Optional<Version> current = versions.find(previous.number());
       if (current.isEmpty()) {
@@ -237,18 +225,17 @@ public record ImageNamesResource(ImageNameReader nameReader) {
   private CompletionStage<Response> signVersion(RestCall call) {
     VersionSignature body = call.body(VersionSignature.class);
     auditVersions(call, body.image(), ImageNamesResource::named);
-    var unused = call.read(state -> requireReference(state, call, body.image()));
+    var _ = call.read(state -> requireReference(state, call, body.image()));
     return call.send(
         new ImageVersionCommand.SignVersion(body.image(), body.signature()),
         name -> Response.empty());
   }
 
   private NameJson named(RestCall call, String name) {
-    return call.read(
-        state -> {
-          ImageVersions versions = new ImageVersions(state, new ImageNameId(call.account(), name));
-          return nameReader.json(versions, versions.rule(), Integer.MAX_VALUE, call.now());
-        });
+    return call.read(state -> {
+      ImageVersions versions = new ImageVersions(state, new ImageNameId(call.account(), name));
+      return nameReader.json(versions, versions.rule(), Integer.MAX_VALUE, call.now());
+    });
   }
 
   /**
@@ -260,20 +247,19 @@ public record ImageNamesResource(ImageNameReader nameReader) {
     Map<Integer, List<String>> images = new HashMap<>();
     call.services()
         .replica()
-        .visit(
-            state -> {
-              Optional<ImageReference> reference = ImageReference.find(state, call.account(), text);
-              for (Version version : reference.stream().flatMap(versionSelector).toList()) {
-                images.put(
-                    version.number(),
-                    reference
-                        .get()
-                        .versions()
-                        .images(version.id())
-                        .map(image -> image.imageId().value())
-                        .toList());
-              }
-            });
+        .visit(state -> {
+          Optional<ImageReference> reference = ImageReference.find(state, call.account(), text);
+          for (Version version : reference.stream().flatMap(versionSelector).toList()) {
+            images.put(
+                version.number(),
+                reference
+                    .get()
+                    .versions()
+                    .images(version.id())
+                    .map(image -> image.imageId().value())
+                    .toList());
+          }
+        });
     call.audit().setVersions(images);
   }
 
@@ -325,10 +311,9 @@ public record ImageNamesResource(ImageNameReader nameReader) {
     Optional<RegionId> region =
         query
             .region()
-            .map(
-                requestedRegion ->
-                    RequestFieldValidator.region(
-                        "region", requestedRegion, call.read(ClusterState::regions)));
+            .map(requestedRegion ->
+                RequestFieldValidator.region(
+                    "region", requestedRegion, call.read(ClusterState::regions)));
     CallerIdentity caller = call.identity();
     region.ifPresent(
         requestedRegion -> AccessKeyRestrictions.requireRegion(caller, requestedRegion.value()));
@@ -340,13 +325,12 @@ public record ImageNamesResource(ImageNameReader nameReader) {
   static ImageReference requireReference(ClusterState state, RestCall call, String text) {
     CallerIdentity caller = call.identity();
     return ImageReference.find(state, call.account(), text)
-        .filter(
-            reference ->
-                caller
-                        .scope()
-                        .map(scope -> new ImageNameScopeFilter(scope).shows(reference.versions()))
-                        .orElse(true)
-                    && reference.image().map(caller::covers).orElse(true))
+        .filter(reference ->
+            caller
+                    .scope()
+                    .map(scope -> new ImageNameScopeFilter(scope).shows(reference.versions()))
+                    .orElse(true)
+                && reference.image().map(caller::covers).orElse(true))
         .map(reference -> reference.within(caller::covers))
         .orElseThrow(() -> AccountScopedLookup.noImage(text));
   }
@@ -362,18 +346,16 @@ public record ImageNamesResource(ImageNameReader nameReader) {
     Image image =
         region
             .map(reference::in)
-            .or(
-                () ->
-                    caller
-                        .scope()
-                        .map(AccessScope::regions)
-                        .filter(regions -> !regions.isEmpty())
-                        .map(reference::inAnyOf))
-            .orElseGet(
-                () ->
-                    reference.anywhere(
-                        candidate -> catalog.agents().isAlive(candidate, now),
-                        candidate -> catalog.agents().links().ofSource(candidate, now)));
+            .or(() ->
+                caller
+                    .scope()
+                    .map(AccessScope::regions)
+                    .filter(regions -> !regions.isEmpty())
+                    .map(reference::inAnyOf))
+            .orElseGet(() ->
+                reference.anywhere(
+                    candidate -> catalog.agents().isAlive(candidate, now),
+                    candidate -> catalog.agents().links().ofSource(candidate, now)));
     return new ImageFound(
         toJson.apply(image),
         versions.images(image.version()).filter(caller::covers).map(toJson).toList(),

@@ -122,10 +122,8 @@ public record ImportsResource(TransferTicketIssuer ticketIssuer) {
     call.requireNoBody();
     CopyJobId id = call.id(ID, CopyJobId::new);
     PendingUpload upload =
-        call.read(
-            state ->
-                pendingUpload(
-                    state, call.identity(), requireImportTarget(state, call.account(), id)));
+        call.read(state ->
+            pendingUpload(state, call.identity(), requireImportTarget(state, call.account(), id)));
     return completedFuture(
         Response.ok(
             ticketIssuer.issueUploadTickets(

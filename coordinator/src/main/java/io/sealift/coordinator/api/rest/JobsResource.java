@@ -100,19 +100,15 @@ public record JobsResource(
     CopyRequest request = call.body(CopyRequest.class);
     if (request.dryRun().orElse(false)) {
       List<PlannedTarget> planned =
-          call.read(
-              state -> {
-                CopyKeyRestrictions.requireCommand(
-                    state, call.identity().accessKeyId(), new Command.SubmitCopy(request));
-                return dryRun.check(state, call.account(), request).stream()
-                    .map(
-                        target ->
-                            target.withBase(
-                                target
-                                    .base()
-                                    .filter(base -> isInScope(state, call.identity(), base))))
-                    .toList();
-              });
+          call.read(state -> {
+            CopyKeyRestrictions.requireCommand(
+                state, call.identity().accessKeyId(), new Command.SubmitCopy(request));
+            return dryRun.check(state, call.account(), request).stream()
+                .map(target ->
+                    target.withBase(
+                        target.base().filter(base -> isInScope(state, call.identity(), base))))
+                .toList();
+          });
       return keyChecks
           .checkKeys(call.account(), call.trace(), planned)
           .thenApply(targets -> Response.ok(new PlannedJob(true, targets)));
@@ -123,13 +119,11 @@ public record JobsResource(
   }
 
   private AcceptedJob toAcceptedJson(RestCall call, CopyJobId id) {
-    return call.read(
-        state ->
-            JobReader.find(state, call.account(), id)
-                .map(
-                    job -> state.targets(job).stream().map(target -> toAcceptedJson(state, target)))
-                .map(targets -> new AcceptedJob(id, targets.toList()))
-                .orElseThrow(() -> RefusedException.notFound(ID, "there is no " + id)));
+    return call.read(state ->
+        JobReader.find(state, call.account(), id)
+            .map(job -> state.targets(job).stream().map(target -> toAcceptedJson(state, target)))
+            .map(targets -> new AcceptedJob(id, targets.toList()))
+            .orElseThrow(() -> RefusedException.notFound(ID, "there is no " + id)));
   }
 
   private static AcceptedTarget toAcceptedJson(ClusterState state, TargetCopy target) {

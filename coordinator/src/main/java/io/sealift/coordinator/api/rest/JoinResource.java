@@ -96,20 +96,19 @@ public record JoinResource(
         liveAgents.stream().map(agent -> RegionJsonMapper.agent(agent, true)).toList();
     return CompletableFuture.completedFuture(
         Response.ok(
-            call.read(
-                state ->
-                    new JoinStatusJson(
-                        region,
-                        certificates.kafka().bootstrapServers(),
-                        RegionStore.of(state, region).map(RegionStore::storeId),
-                        KeyRingRecord.of(state, region).ringId(),
-                        RegionJsonMapper.store(liveAgents, true),
-                        RegionJsonMapper.keyProtection(state, liveAgents, account -> false),
-                        agents,
-                        RegionJsonMapper.links(state, regions.agents(), now).stream()
-                            .filter(link -> List.of(link.source(), link.target()).contains(region))
-                            .toList(),
-                        imageOwner))));
+            call.read(state ->
+                new JoinStatusJson(
+                    region,
+                    certificates.kafka().bootstrapServers(),
+                    RegionStore.of(state, region).map(RegionStore::storeId),
+                    KeyRingRecord.of(state, region).ringId(),
+                    RegionJsonMapper.store(liveAgents, true),
+                    RegionJsonMapper.keyProtection(state, liveAgents, account -> false),
+                    agents,
+                    RegionJsonMapper.links(state, regions.agents(), now).stream()
+                        .filter(link -> List.of(link.source(), link.target()).contains(region))
+                        .toList(),
+                    imageOwner))));
   }
 
   /**
@@ -156,10 +155,9 @@ public record JoinResource(
     return call.read(state -> token.imagesOf().flatMap(state::account))
         .flatMap(account -> token.accessKeyId().flatMap(account::accessKey))
         .filter(Account.StoredAccessKey::enabled)
-        .filter(
-            key ->
-                login.accessKeyId().equals(token.accessKeyId())
-                    || keyFactory.hasSecret(key, login.secret()))
+        .filter(key ->
+            login.accessKeyId().equals(token.accessKeyId())
+                || keyFactory.hasSecret(key, login.secret()))
         .map(Account.StoredAccessKey::id);
   }
 
@@ -224,10 +222,8 @@ public record JoinResource(
 
   private static PublicKey parsePublicKey(Joining body) {
     return CertificateAuthority.publicKey(body.publicKey())
-        .orElseThrow(
-            () ->
-                RefusedException.invalid(
-                    "publicKey", "must be a P-256 key, X.509 encoding in base64"));
+        .orElseThrow(() ->
+            RefusedException.invalid("publicKey", "must be a P-256 key, X.509 encoding in base64"));
   }
 
   /**
@@ -271,9 +267,8 @@ public record JoinResource(
     Optional<String> imageOwner =
         body.imagesOf().isPresent()
             ? body.imagesOf().filter(name -> !name.equals(NewJoinToken.NO_ACCOUNT))
-            : call.read(
-                    state ->
-                        new JoinedMachineAccessKeys(state, region).defaultAccount(call.account()))
+            : call.read(state ->
+                    new JoinedMachineAccessKeys(state, region).defaultAccount(call.account()))
                 .map(AccountId::value);
     imageOwner.ifPresent(name -> call.audit().addIds("accountId", name));
     body.keyRing().ifPresent(keyRing -> backups.joinKeyRings().put(token, keyRing));

@@ -24,6 +24,8 @@ public record OperationsResource(CatalogReader catalog, JobArchive archive) {
   private static final String ID = "operationId";
 
   /**
+   * The query parameters of the list of operations.
+   *
    * @param allAccounts selects the operations of all accounts; only for administrators
    */
   record OperationQuery(Optional<Boolean> allAccounts, @JsonUnwrapped PageRequest page) {}

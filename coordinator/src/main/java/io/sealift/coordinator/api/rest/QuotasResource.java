@@ -17,6 +17,8 @@ import java.util.concurrent.CompletionStage;
 public final class QuotasResource {
 
   /**
+   * The query parameters of a request for usage.
+   *
    * @param account the account to show. By default, administrators see all accounts, and other
    *     callers see their own
    */

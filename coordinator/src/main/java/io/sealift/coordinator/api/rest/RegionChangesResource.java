@@ -41,11 +41,10 @@ public record RegionChangesResource(KafkaAccessProvisioner provisioner) {
     Region region = call.read(state -> Region.added(state, id, provisioner.lowestGeneration()));
     return provisioner
         .create(region)
-        .thenCompose(
-            created ->
-                call.send(
-                    new RegionCommand.AddRegion(id, region.generation()),
-                    name -> Response.ok(new AddedRegion(id, region.principal()))))
+        .thenCompose(created ->
+            call.send(
+                new RegionCommand.AddRegion(id, region.generation()),
+                name -> Response.ok(new AddedRegion(id, region.principal()))))
         // Update the ACLs again: a concurrent update may have revoked them before the journal had
         // the region.
         .thenCompose(added -> provisioner.updateAccess().thenApply(updated -> added));

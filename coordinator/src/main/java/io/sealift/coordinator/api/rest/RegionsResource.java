@@ -100,14 +100,13 @@ public record RegionsResource(
         .agents()
         .views()
         .whenApplied(regionsInScope, call.services().runtime())
-        .thenApply(
-            done ->
-                Response.ok(
-                    new SitesJson(
-                        SessionsResource.sessionJson(call, Optional.empty()),
-                        signingKeys,
-                        regionsInScope.stream()
-                            .map(region -> regions.agents().views().site(region, call.now()))
-                            .toList())));
+        .thenApply(done ->
+            Response.ok(
+                new SitesJson(
+                    SessionsResource.sessionJson(call, Optional.empty()),
+                    signingKeys,
+                    regionsInScope.stream()
+                        .map(region -> regions.agents().views().site(region, call.now()))
+                        .toList())));
   }
 }

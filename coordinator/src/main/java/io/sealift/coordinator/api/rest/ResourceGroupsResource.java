@@ -30,14 +30,12 @@ public record ResourceGroupsResource(IdSource ids) {
 
   private Response listResourceGroups(RestCall call) {
     List<ResourceGroupJson> groups =
-        call.read(
-            state ->
-                state.all(ResourceGroup.class, ResourceGroup.KIND).stream()
-                    .filter(group -> group.account().equals(call.account()))
-                    .map(
-                        group ->
-                            new ResourceGroupJson(group.groupId(), group.name(), group.createdAt()))
-                    .toList());
+        call.read(state ->
+            state.all(ResourceGroup.class, ResourceGroup.KIND).stream()
+                .filter(group -> group.account().equals(call.account()))
+                .map(group ->
+                    new ResourceGroupJson(group.groupId(), group.name(), group.createdAt()))
+                .toList());
     return Response.ok(new ResourceGroupsJson(groups));
   }
 

@@ -93,10 +93,9 @@ public record SessionsResource(Authenticator authenticator, SessionCookie cookie
   private CompletionStage<Response> endSession(RestCall call) {
     SessionToken token =
         call.session()
-            .orElseThrow(
-                () ->
-                    new RefusedException(
-                        RefusalReason.NOT_FOUND, "cookie", "the request has no session"));
+            .orElseThrow(() ->
+                new RefusedException(
+                    RefusalReason.NOT_FOUND, "cookie", "the request has no session"));
     return authenticator
         .sessions()
         .end(token, call.now())
@@ -118,12 +117,11 @@ public record SessionsResource(Authenticator authenticator, SessionCookie cookie
         authenticator
             .tokens()
             .create(call.identity(), expires)
-            .orElseThrow(
-                () ->
-                    new RefusedException(
-                        RefusalReason.NOT_PERMITTED,
-                        "authorization",
-                        "tokens can be created only with an access key"));
+            .orElseThrow(() ->
+                new RefusedException(
+                    RefusalReason.NOT_PERMITTED,
+                    "authorization",
+                    "tokens can be created only with an access key"));
     return completedFuture(Response.ok(new TokenJson(token.text(), expires)));
   }
 }

@@ -78,11 +78,10 @@ public final class SharesResource {
                 : reference
                     .explicitVersion(text)
                     .map(id -> Stream.of(reference.version()))
-                    .orElseGet(
-                        () -> {
-                          call.audit().addValue("version", "all");
-                          return reference.versions().newestFirst();
-                        }));
+                    .orElseGet(() -> {
+                      call.audit().addValue("version", "all");
+                      return reference.versions().newestFirst();
+                    }));
   }
 
   private static ImageVersionCommand.ChangeShares validatedChange(

@@ -107,24 +107,23 @@ public record TransferTicketIssuer(
     Instant expires = tickets.now().plus(caller.capToKeyExpiry(VALIDITY, now));
     List<UploadDiskJson> diskTickets =
         disks.stream()
-            .map(
-                disk ->
-                    new UploadDiskJson(
-                        disk.prepared().snapshotId(),
-                        disk.geometry(),
-                        tickets.sign(
-                            new TransferTicket.Upload(
-                                account,
-                                header,
-                                disk.geometry(),
-                                disk.compressed(),
-                                disk.prepared(),
-                                disk.base(),
-                                disk.roomBytes(),
-                                rights,
-                                expires)),
-                        disk.base(),
-                        disk.sealedSegments()))
+            .map(disk ->
+                new UploadDiskJson(
+                    disk.prepared().snapshotId(),
+                    disk.geometry(),
+                    tickets.sign(
+                        new TransferTicket.Upload(
+                            account,
+                            header,
+                            disk.geometry(),
+                            disk.compressed(),
+                            disk.prepared(),
+                            disk.base(),
+                            disk.roomBytes(),
+                            rights,
+                            expires)),
+                    disk.base(),
+                    disk.sealedSegments()))
             .toList();
     return new UploadJson(
         agent.controlEndpoint(),
@@ -142,20 +141,19 @@ public record TransferTicketIssuer(
     Instant expires = tickets.now().plus(caller.capToKeyExpiry(VALIDITY, now));
     List<DownloadDiskJson> diskTickets =
         downloads.disks().stream()
-            .map(
-                disk ->
-                    new DownloadDiskJson(
-                        disk.snapshotId(),
-                        disk.geometry(),
-                        disk.digest(),
-                        tickets.sign(
-                            new TransferTicket.Download(
-                                account,
-                                region,
-                                disk.snapshotId(),
-                                disk.digest(),
-                                downloads.rights(),
-                                expires))))
+            .map(disk ->
+                new DownloadDiskJson(
+                    disk.snapshotId(),
+                    disk.geometry(),
+                    disk.digest(),
+                    tickets.sign(
+                        new TransferTicket.Download(
+                            account,
+                            region,
+                            disk.snapshotId(),
+                            disk.digest(),
+                            downloads.rights(),
+                            expires))))
             .toList();
     return new DownloadJson(
         agent.controlEndpoint(),
@@ -172,8 +170,7 @@ public record TransferTicketIssuer(
   private AgentRegistered pickAgent(RegionId region, Instant now) {
     return agents
         .pickForTransfer(region, now)
-        .orElseThrow(
-            () ->
-                RefusedException.unavailable("region", "no agent of %s answers".formatted(region)));
+        .orElseThrow(() ->
+            RefusedException.unavailable("region", "no agent of %s answers".formatted(region)));
   }
 }

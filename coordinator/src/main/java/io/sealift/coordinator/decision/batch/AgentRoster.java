@@ -266,7 +266,7 @@ public final class AgentRoster {
 
   // Caps a total of slot counts, because an agent could report arbitrarily large values.
   private static int clampSlots(long sum) {
-    return (int) Math.max(0, Math.min(MAX_SLOTS, sum));
+    return Math.clamp(sum, 0, MAX_SLOTS);
   }
 
   /**

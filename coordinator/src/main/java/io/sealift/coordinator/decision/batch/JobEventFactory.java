@@ -218,19 +218,15 @@ public record JobEventFactory(IdSource ids, Instant now) {
   public void emitKeyRingEvents(BatchChanges changes, BatchChanges.Savepoint since) {
     changes
         .before(since, KeyRingRecord.class)
-        .forEach(
-            (key, before) -> {
-              KeyRingRecord ring = changes.state().find(KeyRingRecord.class, key).orElseThrow();
-              if (ring.condition()
-                  != before.map(KeyRingRecord::condition).orElse(KeyRingCondition.IN_ORDER)) {
-                String region = ring.region().value();
-                changes.emit(
-                    event(
-                        "key-ring." + kebabCase(ring.condition()),
-                        region,
-                        Map.of("region", region)));
-              }
-            });
+        .forEach((key, before) -> {
+          KeyRingRecord ring = changes.state().find(KeyRingRecord.class, key).orElseThrow();
+          if (ring.condition()
+              != before.map(KeyRingRecord::condition).orElse(KeyRingCondition.IN_ORDER)) {
+            String region = ring.region().value();
+            changes.emit(
+                event("key-ring." + kebabCase(ring.condition()), region, Map.of("region", region)));
+          }
+        });
   }
 
   private static String kebabCase(Enum<?> constant) {

@@ -35,7 +35,7 @@ public final class SegmentWindow {
   }
 
   private Deque<Instant> recent(RegionId region, Instant time) {
-    Deque<Instant> times = finishedAt.computeIfAbsent(region, unused -> new ArrayDeque<>());
+    Deque<Instant> times = finishedAt.computeIfAbsent(region, _ -> new ArrayDeque<>());
     while (!times.isEmpty() && times.getFirst().plus(PERIOD).isBefore(time)) {
       times.removeFirst();
     }

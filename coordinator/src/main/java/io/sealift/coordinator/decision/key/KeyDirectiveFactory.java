@@ -49,32 +49,31 @@ public final class KeyDirectiveFactory {
     Map<RegionId, Integer> protectedDisksWritten = new HashMap<>();
     changes
         .records()
-        .forEach(
-            (key, entity) -> {
-              if (key.equals(Restore.KEY) || key.startsWith(PreexistingSnapshotsMarker.KIND)) {
-                rings.addAll(state.all(KeyRingRecord.class, KeyRingRecord.KIND));
-              } else if (entity.orElse(null) instanceof RegionKey changedKey) {
-                keys.add(changedKey);
-              } else if (entity.orElse(null) instanceof KeyRingRecord ring) {
-                rings.add(ring);
-                // Of the ring's fields, key directives contain only givenUpAt, so resend them only
-                // if it changed. Otherwise a site could flood the topic by changing other fields.
-                if (!before
-                    .getOrDefault(key, Optional.empty())
-                    .map(KeyRingRecord::givenUpAt)
-                    .equals(Optional.of(ring.givenUpAt()))) {
-                  keys.addAll(state.references().keysIn(ring.region()));
-                }
-              } else if (entity.orElse(null) instanceof Snapshot disk
-                  && VaultProtectionIndex.needsVault(disk)) {
-                // If the region has a protected disk outside this batch, needsVault was and stays
-                // true.
-                if (protectedDisksWritten.merge(disk.region(), 1, Integer::sum)
-                    >= state.protection().protectedSnapshots(disk.region())) {
-                  rings.add(KeyRingRecord.of(state, disk.region()));
-                }
-              }
-            });
+        .forEach((key, entity) -> {
+          if (key.equals(Restore.KEY) || key.startsWith(PreexistingSnapshotsMarker.KIND)) {
+            rings.addAll(state.all(KeyRingRecord.class, KeyRingRecord.KIND));
+          } else if (entity.orElse(null) instanceof RegionKey changedKey) {
+            keys.add(changedKey);
+          } else if (entity.orElse(null) instanceof KeyRingRecord ring) {
+            rings.add(ring);
+            // Of the ring's fields, key directives contain only givenUpAt, so resend them only
+            // if it changed. Otherwise a site could flood the topic by changing other fields.
+            if (!before
+                .getOrDefault(key, Optional.empty())
+                .map(KeyRingRecord::givenUpAt)
+                .equals(Optional.of(ring.givenUpAt()))) {
+              keys.addAll(state.references().keysIn(ring.region()));
+            }
+          } else if (entity.orElse(null) instanceof Snapshot disk
+              && VaultProtectionIndex.needsVault(disk)) {
+            // If the region has a protected disk outside this batch, needsVault was and stays
+            // true.
+            if (protectedDisksWritten.merge(disk.region(), 1, Integer::sum)
+                >= state.protection().protectedSnapshots(disk.region())) {
+              rings.add(KeyRingRecord.of(state, disk.region()));
+            }
+          }
+        });
     return of(state, keys, rings);
   }
 

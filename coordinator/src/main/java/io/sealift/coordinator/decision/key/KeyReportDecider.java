@@ -55,18 +55,17 @@ public record KeyReportDecider(DecisionContext context) implements Decider {
                 .map(before -> before.withReportedDescription(key))
                 .orElseGet(() -> new RegionKey(key)));
     String consequences = key.state() == KeyState.ENABLED ? "" : "; " + withdraw(key);
-    runningOperation.ifPresent(
-        operation ->
-            changes()
-                .put(
-                    operation.succeeded(
-                        "key %s, version %d, is %s%s"
-                            .formatted(
-                                KeyDisplayNames.nameOf(state(), KeyReference.of(key.keyId())),
-                                key.version(),
-                                key.state().description(),
-                                consequences),
-                        now())));
+    runningOperation.ifPresent(operation ->
+        changes()
+            .put(
+                operation.succeeded(
+                    "key %s, version %d, is %s%s"
+                        .formatted(
+                            KeyDisplayNames.nameOf(state(), KeyReference.of(key.keyId())),
+                            key.version(),
+                            key.state().description(),
+                            consequences),
+                    now())));
   }
 
   /**
@@ -157,14 +156,13 @@ public record KeyReportDecider(DecisionContext context) implements Decider {
             Plurals.of(stoppedCopies, "running copy was", "running copies were"),
             Plurals.of(unusableImages, "image"),
             key.deletionAt()
-                .map(
-                    at ->
-                        "and will be lost at %s; to undo this, run sealift key cancel-deletion %s"
-                            .formatted(
-                                ReadableTime.utc(at),
-                                String.join(
-                                    " ",
-                                    KeyDisplayNames.arguments(state(), key.keyId(), key.region()))))
+                .map(at ->
+                    "and will be lost at %s; to undo this, run sealift key cancel-deletion %s"
+                        .formatted(
+                            ReadableTime.utc(at),
+                            String.join(
+                                " ",
+                                KeyDisplayNames.arguments(state(), key.keyId(), key.region()))))
                 .orElse("until the key is enabled"));
   }
 }

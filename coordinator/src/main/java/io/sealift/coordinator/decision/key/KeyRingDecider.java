@@ -55,11 +55,10 @@ public record KeyRingDecider(DecisionContext context) implements Decider {
     changes().putIfChanged(recordedRing.withRingId(ringId).withProblem(problem));
     differences.ifPresent(ring -> applyDifferences(region, ring));
     differences
-        .flatMap(
-            ring ->
-                report
-                    .backupSigner()
-                    .map(signer -> BackupSigners.of(state(), region).with(ring.ringId(), signer)))
+        .flatMap(ring ->
+            report
+                .backupSigner()
+                .map(signer -> BackupSigners.of(state(), region).with(ring.ringId(), signer)))
         .ifPresent(changes()::putIfChanged);
   }
 
@@ -123,20 +122,16 @@ public record KeyRingDecider(DecisionContext context) implements Decider {
     ClusterState state = state();
     ring.destroyed().stream()
         .flatMap(id -> state.key(id).stream())
-        .filter(
-            key ->
-                key.description().region().equals(region)
-                    && !key.isRegionOwned()
-                    && !key.isDestroyed())
+        .filter(key ->
+            key.description().region().equals(region) && !key.isRegionOwned() && !key.isDestroyed())
         .toList()
         .forEach(new KeyReportDecider(context)::markDestroyed);
     // Skip accounts' keys while the region awaits its comparison after a restore: the comparison
     // updates them and reports the changes.
     ring.newer().stream()
-        .filter(
-            key ->
-                key.region().equals(region)
-                    && (key.owner().isEmpty() || !Restore.awaitsComparison(state, region)))
+        .filter(key ->
+            key.region().equals(region)
+                && (key.owner().isEmpty() || !Restore.awaitsComparison(state, region)))
         .forEach(new KeyReportDecider(context)::recordReportedKey);
     new MissingKeyTracker(changes(), region).onRingChecked(ring);
   }

@@ -65,11 +65,10 @@ public record HoldDecider(DecisionContext context) implements Decider {
     Hold hold =
         state()
             .find(Hold.class, Hold.key(image.imageId(), request.holdId()))
-            .orElseThrow(
-                () ->
-                    RefusedException.notFound(
-                        "holdId",
-                        "image %s has no hold %s".formatted(image.imageId(), request.holdId())));
+            .orElseThrow(() ->
+                RefusedException.notFound(
+                    "holdId",
+                    "image %s has no hold %s".formatted(image.imageId(), request.holdId())));
     if (!request.scopedKey().map(hold.accessKeys()::contains).orElse(true)) {
       throw RefusedException.notPermitted(
               "holdId", "another access key has added the hold of " + hold.location())

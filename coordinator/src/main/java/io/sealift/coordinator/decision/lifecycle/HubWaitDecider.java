@@ -33,7 +33,7 @@ public record HubWaitDecider(DecisionContext context) implements Decider {
         target.snapshots().stream().map(id -> state().snapshot(id).orElseThrow()).toList();
     Optional<List<Snapshot>> hubCopy = HubRouting.copiesAtHub(state(), hub, disks);
     if (hubCopy.isPresent()) {
-      TargetCopy unused = new SourceFailover(context).assignSources(target, hubCopy.get());
+      var _ = new SourceFailover(context).assignSources(target, hubCopy.get());
     } else if (!HubRouting.isInTransitToHub(state(), hub, disks)) {
       lifecycle()
           .fail(

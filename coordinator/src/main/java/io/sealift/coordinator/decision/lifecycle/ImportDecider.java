@@ -98,9 +98,8 @@ public final class ImportDecider implements Decider {
             .signature()
             .map(signatureText -> verifySignature(matcher.statement(match), signatureText));
     ImportAnswer answer = start(matcher, match);
-    signature.ifPresent(
-        verified ->
-            versionLifecycle().sign(nameId().version(answer.version().orElseThrow()), verified));
+    signature.ifPresent(verified ->
+        versionLifecycle().sign(nameId().version(answer.version().orElseThrow()), verified));
     ImageVersions versions = new ImageVersions(state(), nameId());
     if (seedKey.isEmpty() && !request.disks().isEmpty()) {
       answer.version().flatMap(versions::find).ifPresent(this::adoptIfUntrusted);
@@ -109,13 +108,11 @@ public final class ImportDecider implements Decider {
         answer
             .version()
             .flatMap(versions::find)
-            .filter(
-                version ->
-                    !version.has(Version.Status.RELEASED) && versions.lacksSignature(version))
-            .map(
-                version ->
-                    "%s is not copied or released until a key of its rule signs it"
-                        .formatted(version.id()));
+            .filter(version ->
+                !version.has(Version.Status.RELEASED) && versions.lacksSignature(version))
+            .map(version ->
+                "%s is not copied or released until a key of its rule signs it"
+                    .formatted(version.id()));
     return answer.withNotices(
         Stream.concat(answer.notices().stream(), unsignedNotice.stream()).toList());
   }

@@ -86,10 +86,8 @@ record ImportJobFactory(DecisionContext context) implements Decider {
   void onImportFinished(Image imported) {
     new ImageVersions(state(), imported.version().nameId())
         .images(imported.version())
-        .filter(
-            oldImage ->
-                oldImage.region().equals(imported.region())
-                    && oldImage.status() == ImageStatus.LOST)
+        .filter(oldImage ->
+            oldImage.region().equals(imported.region()) && oldImage.status() == ImageStatus.LOST)
         .filter(this::isUnused)
         .toList()
         .forEach(jobs()::replace);

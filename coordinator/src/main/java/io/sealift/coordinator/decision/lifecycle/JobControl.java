@@ -60,9 +60,8 @@ public record JobControl(DecisionContext context) implements Decider {
     if (control.action() == Command.Action.RETRY && job.kind() != JobKind.REPAIR) {
       // Check that each target's hub will have the image. This comes after the retries, because one
       // retried target may be the copy to that hub.
-      eligible.forEach(
-          target ->
-              HubRouting.requireAtHub(state(), "region", sources(job), target.region(), List.of()));
+      eligible.forEach(target ->
+          HubRouting.requireAtHub(state(), "region", sources(job), target.region(), List.of()));
     }
     return job.jobId().value();
   }
@@ -184,10 +183,9 @@ public record JobControl(DecisionContext context) implements Decider {
     Optional<Image> deprecated =
         job.sourceImage()
             .flatMap(state()::image)
-            .filter(
-                image ->
-                    ExtendedImageAttributes.of(state(), image.imageId()).status()
-                        == ExtendedImageAttributes.Status.DEPRECATED);
+            .filter(image ->
+                ExtendedImageAttributes.of(state(), image.imageId()).status()
+                    == ExtendedImageAttributes.Status.DEPRECATED);
     if (deprecated.isPresent()) {
       throw RefusedException.conflict(
           "jobId",
@@ -240,12 +238,11 @@ public record JobControl(DecisionContext context) implements Decider {
         .references()
         .repairBy(job.jobId())
         .map(Repair::snapshotId)
-        .orElseThrow(
-            () ->
-                RefusedException.conflict(
-                    "jobId",
-                    "job %s is outdated: a later repair has started, or none is needed"
-                        .formatted(job.jobId())));
+        .orElseThrow(() ->
+            RefusedException.conflict(
+                "jobId",
+                "job %s is outdated: a later repair has started, or none is needed"
+                    .formatted(job.jobId())));
   }
 
   private List<Snapshot> sources(CopyJob job) {

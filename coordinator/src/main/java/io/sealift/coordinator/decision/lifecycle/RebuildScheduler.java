@@ -81,12 +81,11 @@ public record RebuildScheduler(DecisionContext context) implements Decider {
     state()
         .openWork()
         .rebuild(target.region())
-        .ifPresent(
-            running ->
-                changes()
-                    .putIfChanged(
-                        running.withKind(
-                            ((Operation.Rebuild) running.kind()).plusNewer(target.snapshots()))));
+        .ifPresent(running ->
+            changes()
+                .putIfChanged(
+                    running.withKind(
+                        ((Operation.Rebuild) running.kind()).plusNewer(target.snapshots()))));
   }
 
   /** Whether a rebuild of the region runs that is no dry run. */

@@ -52,10 +52,9 @@ public record ShareDecider(DecisionContext context) implements Decider {
     images.forEach(image -> changeImage(image, List.of(), command.remove()));
     for (String name : command.add()) {
       if (add(subject, owner, name)) {
-        images.forEach(
-            image ->
-                ImageChangeValidator.requireWithinShareLimit(
-                    policy().catalog(), state().shares().of(image).size()));
+        images.forEach(image ->
+            ImageChangeValidator.requireWithinShareLimit(
+                policy().catalog(), state().shares().of(image).size()));
       }
     }
     return version.map(VersionId::toString).orElse(versions.id().name());
@@ -125,11 +124,10 @@ public record ShareDecider(DecisionContext context) implements Decider {
     Share.withSuspended(state(), subject).stream()
         .filter(share -> share.account().value().equals(account))
         .filter(share -> subject.number().isEmpty() || share.subject().equals(subject))
-        .forEach(
-            share -> {
-              new RevocationLog(context).recordShare(share);
-              end(share);
-            });
+        .forEach(share -> {
+          new RevocationLog(context).recordShare(share);
+          end(share);
+        });
   }
 
   /**

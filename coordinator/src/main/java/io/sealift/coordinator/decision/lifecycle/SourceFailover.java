@@ -69,9 +69,8 @@ public record SourceFailover(DecisionContext context) implements Decider {
         regionSelector.apply(copies.get(0).stream().map(Snapshot::region).distinct()).toList()) {
       List<Snapshot> sources =
           copies.stream()
-              .flatMap(
-                  diskCopies ->
-                      diskCopies.stream().filter(copy -> copy.region().equals(region)).limit(1))
+              .flatMap(diskCopies ->
+                  diskCopies.stream().filter(copy -> copy.region().equals(region)).limit(1))
               .toList();
       if (sources.size() == copies.size()) {
         // If the new route's setting forbids the target's transfer mode, use the setting's mode.

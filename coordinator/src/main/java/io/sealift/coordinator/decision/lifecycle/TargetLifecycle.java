@@ -119,9 +119,8 @@ public record TargetLifecycle(DecisionContext context) implements Decider {
    */
   public boolean recordCommit(TargetCopy target, List<CommittedSnapshot> manifests) {
     if (!manifests.stream()
-        .allMatch(
-            manifest ->
-                manifest.fits(state().snapshot(manifest.snapshotId()).orElseThrow().geometry()))) {
+        .allMatch(manifest ->
+            manifest.fits(state().snapshot(manifest.snapshotId()).orElseThrow().geometry()))) {
       return false;
     }
     for (CommittedSnapshot manifest : manifests) {
@@ -280,11 +279,10 @@ public record TargetLifecycle(DecisionContext context) implements Decider {
     boolean keepsFiles =
         state()
             .snapshot(snapshotId)
-            .filter(
-                snapshot ->
-                    snapshot.isLost()
-                        || (snapshot.status() == Snapshot.Status.CREATING
-                            && Restore.awaitsComparison(state(), region)))
+            .filter(snapshot ->
+                snapshot.isLost()
+                    || (snapshot.status() == Snapshot.Status.CREATING
+                        && Restore.awaitsComparison(state(), region)))
             .isPresent();
     removeSegments(snapshotId);
     changes().remove(Snapshot.KIND + snapshotId);

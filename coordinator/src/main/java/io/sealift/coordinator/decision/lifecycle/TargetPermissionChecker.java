@@ -45,7 +45,7 @@ public record TargetPermissionChecker(ClusterState state, CatalogPolicy policy, 
    *     have lost a right
    */
   public void failUnauthorized(TargetLifecycle lifecycle, List<Entity> entitiesWithLostRights) {
-    int unused =
+    int _ =
         failUnauthorized(lifecycle, entitiesWithLostRights.stream().flatMap(this::affectedTargets));
     for (Entity entity : entitiesWithLostRights) {
       if (entity instanceof Account account && isDisabled(account.accountId())) {
@@ -72,7 +72,7 @@ public record TargetPermissionChecker(ClusterState state, CatalogPolicy policy, 
    * regularly, because no command announces that a key has expired.
    */
   public void failWithEndedAccessKeys(TargetLifecycle lifecycle) {
-    int unused = failUnauthorized(lifecycle, targetsWithInvalidAccessKey());
+    var _ = failUnauthorized(lifecycle, targetsWithInvalidAccessKey());
   }
 
   private int failUnauthorized(TargetLifecycle lifecycle, Stream<TargetCopy> targets) {
@@ -191,14 +191,13 @@ public record TargetPermissionChecker(ClusterState state, CatalogPolicy policy, 
   private Optional<MissingRight> checkKeyUsable(KeyReference reference, boolean isOwn) {
     return state
         .unusableKeyState(reference)
-        .map(
-            key ->
-                new MissingRight(
-                    key.failure().orElseThrow(),
-                    "key %s is %s"
-                        .formatted(
-                            isOwn ? KeyDisplayNames.nameOf(state, reference) : reference.value(),
-                            key.description())));
+        .map(key ->
+            new MissingRight(
+                key.failure().orElseThrow(),
+                "key %s is %s"
+                    .formatted(
+                        isOwn ? KeyDisplayNames.nameOf(state, reference) : reference.value(),
+                        key.description())));
   }
 
   /**

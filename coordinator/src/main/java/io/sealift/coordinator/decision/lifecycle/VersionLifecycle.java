@@ -194,11 +194,9 @@ public record VersionLifecycle(DecisionContext context) implements Decider {
         Version version = Version.of(state(), id);
         version
             .recovery()
-            .ifPresent(
-                recovery ->
-                    changes()
-                        .putIfChanged(
-                            version.withRecovery(Optional.of(recovery.withRefills(false)))));
+            .ifPresent(recovery ->
+                changes()
+                    .putIfChanged(version.withRecovery(Optional.of(recovery.withRefills(false)))));
       }
       return;
     }
@@ -268,11 +266,10 @@ public record VersionLifecycle(DecisionContext context) implements Decider {
             .withRecovery(
                 version
                     .recovery()
-                    .map(
-                        recovery ->
-                            newStatus == Status.RELEASED
-                                ? recovery.withProof(Version.Proof.RELEASED)
-                                : recovery));
+                    .map(recovery ->
+                        newStatus == Status.RELEASED
+                            ? recovery.withProof(Version.Proof.RELEASED)
+                            : recovery));
     changes().put(updated);
     if (newStatus == Status.WITHDRAWN || version.has(Status.WITHDRAWN)) {
       updateWithdrawnBuilds(version.id());
@@ -303,9 +300,8 @@ public record VersionLifecycle(DecisionContext context) implements Decider {
     if (!before.equals(after)) {
       versions
           .ready()
-          .ifPresent(
-              ready ->
-                  stampDecision(versions.id(), after.containsAll(before) ? 0 : ready.number()));
+          .ifPresent(ready ->
+              stampDecision(versions.id(), after.containsAll(before) ? 0 : ready.number()));
     }
     if (!before.containsAll(after)) {
       restartPilotTest(versions);

@@ -61,16 +61,15 @@ public final class JobDirectiveFactory {
             .collect(Collectors.toSet());
     return changes
         .removed()
-        .flatMap(
-            removed -> {
-              if (removed instanceof AcceptedRequest request) {
-                return Stream.of(request.jobId());
-              }
-              return removed instanceof Operation operation
-                      && operation.state() == OperationState.CANCELLED
-                  ? Stream.of(operation.operationId())
-                  : Stream.empty();
-            })
+        .flatMap(removed -> {
+          if (removed instanceof AcceptedRequest request) {
+            return Stream.of(request.jobId());
+          }
+          return removed instanceof Operation operation
+                  && operation.state() == OperationState.CANCELLED
+              ? Stream.of(operation.operationId())
+              : Stream.empty();
+        })
         .filter(id -> !withoutDirectives.contains(id))
         .distinct()
         .toList();
@@ -83,10 +82,9 @@ public final class JobDirectiveFactory {
     return state
         .job(jobId)
         .filter(job -> job.maxBytesPerSecond().isEmpty())
-        .filter(
-            job ->
-                state.targets(job).stream()
-                    .allMatch(target -> directive(target.state()) == TargetDirective.State.RUN))
+        .filter(job ->
+            state.targets(job).stream()
+                .allMatch(target -> directive(target.state()) == TargetDirective.State.RUN))
         .isPresent();
   }
 
@@ -94,17 +92,16 @@ public final class JobDirectiveFactory {
       ClusterState state, CopyJobId operationId) {
     return state
         .operation(operationId)
-        .map(
-            operation ->
-                new DirectiveMessage.JobDirectives(
-                    operationId,
-                    Map.of(
-                        operation.region(),
-                        new TargetDirective(
-                            operation.state() == OperationState.CANCELLED
-                                ? TargetDirective.State.CANCELLED
-                                : TargetDirective.State.RUN,
-                            Optional.empty()))));
+        .map(operation ->
+            new DirectiveMessage.JobDirectives(
+                operationId,
+                Map.of(
+                    operation.region(),
+                    new TargetDirective(
+                        operation.state() == OperationState.CANCELLED
+                            ? TargetDirective.State.CANCELLED
+                            : TargetDirective.State.RUN,
+                        Optional.empty()))));
   }
 
   private static Map<RegionId, TargetDirective> targets(

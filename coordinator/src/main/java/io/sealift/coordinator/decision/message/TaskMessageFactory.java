@@ -49,12 +49,11 @@ public record TaskMessageFactory(ClusterState state, TaskTicketIssuer tickets, T
               task.head(state),
               delete.snapshots(),
               delete.snapshots().stream()
-                  .filter(
-                      id ->
-                          state
-                              .find(PendingSnapshotDeletion.class, PendingSnapshotDeletion.key(id))
-                              .filter(PendingSnapshotDeletion::unfinished)
-                              .isPresent())
+                  .filter(id ->
+                      state
+                          .find(PendingSnapshotDeletion.class, PendingSnapshotDeletion.key(id))
+                          .filter(PendingSnapshotDeletion::unfinished)
+                          .isPresent())
                   .toList()));
     }
     if (task.work() instanceof AgentTask.Check check) {
@@ -137,14 +136,11 @@ public record TaskMessageFactory(ClusterState state, TaskTicketIssuer tickets, T
     // No patch if the base has the same digest, as in a repair: damaged blocks are sent whole.
     Optional<TransferTicket.PatchBase> patchBase =
         base.flatMap(state::snapshot)
-            .filter(
-                disk ->
-                    target.transfer().allowsCompression()
-                        && !disk.digest().equals(snapshot.digest()))
-            .map(
-                disk ->
-                    new TransferTicket.PatchBase(
-                        disk.snapshotId(), baseSelector.baseAtSender(target, source, disk)));
+            .filter(disk ->
+                target.transfer().allowsCompression() && !disk.digest().equals(snapshot.digest()))
+            .map(disk ->
+                new TransferTicket.PatchBase(
+                    disk.snapshotId(), baseSelector.baseAtSender(target, source, disk)));
     return new TaskMessage.CopySegment(
         task.head(state),
         snapshot.plan(),
@@ -161,10 +157,9 @@ public record TaskMessageFactory(ClusterState state, TaskTicketIssuer tickets, T
         tickets.grant(task, source),
         transferMode(target, snapshot),
         base,
-        patchBase.map(
-            basePair ->
-                new TaskMessage.Patch(
-                    basePair.atSource().isPresent(), HubRouting.isHub(state, task.region()))),
+        patchBase.map(basePair ->
+            new TaskMessage.Patch(
+                basePair.atSource().isPresent(), HubRouting.isHub(state, task.region()))),
         state.job(target.jobId()).filter(job -> job.kind() == JobKind.REPAIR).map(job -> true));
   }
 

@@ -96,11 +96,10 @@ record CatalogEntryRestorer(
     entry
         .profile()
         .map(attributes -> attributes.withSnapshotId(discovered.snapshotId()))
-        .ifPresent(
-            attributes -> {
-              ensureResourceGroup(entry.owner(), attributes.resourceGroup());
-              changes().put(attributes);
-            });
+        .ifPresent(attributes -> {
+          ensureResourceGroup(entry.owner(), attributes.resourceGroup());
+          changes().put(attributes);
+        });
     entry.image().ifPresent(image -> attachToImage(snapshot, entry, image));
     if (state().images().usingSnapshot(snapshot.snapshotId()).isEmpty()) {
       notes.accept(
@@ -209,14 +208,13 @@ record CatalogEntryRestorer(
     if (openTarget.isPresent() && !Restore.awaitsComparison(state(), region)) {
       return false;
     }
-    openTarget.ifPresent(
-        target ->
-            new InterruptedTargetCleanup(context)
-                .end(
-                    target,
-                    Optional.empty(),
-                    FailureCode.STORE_FAILED,
-                    "a retry or a repair after the backup has made the image"));
+    openTarget.ifPresent(target ->
+        new InterruptedTargetCleanup(context)
+            .end(
+                target,
+                Optional.empty(),
+                FailureCode.STORE_FAILED,
+                "a retry or a repair after the backup has made the image"));
     return true;
   }
 

@@ -90,10 +90,9 @@ record DataLossRecorder(DecisionContext context) implements Decider {
           .flatMap(source -> state.snapshot(source.snapshotId()).stream())
           .filter(isAffected)
           .findFirst()
-          .map(
-              source ->
-                  "snapshot %s was lost with %s of region %s"
-                      .formatted(source.snapshotId(), lostPart, region))
+          .map(source ->
+              "snapshot %s was lost with %s of region %s"
+                  .formatted(source.snapshotId(), lostPart, region))
           .ifPresent(reason -> lifecycle().fail(target, FailureCode.SOURCE_GONE, reason));
     }
     List<Image> imagesBefore =
@@ -161,11 +160,9 @@ record DataLossRecorder(DecisionContext context) implements Decider {
                 Remedy.of("repeat for each image", "image follow", "NAME", "--into", "PLATFORM")
                     .appendTo("a new machine follows no image"))
             : hosts.stream()
-                .map(
-                    host ->
-                        host.followCommand()
-                            .appendTo(
-                                "host %s is no longer counted".formatted(host.report().host())))
+                .map(host ->
+                    host.followCommand()
+                        .appendTo("host %s is no longer counted".formatted(host.report().host())))
                 .limit(MAX_LINES);
     return losses instanceof Operation.KeyRingReplacement ring
         ? new Operation.KeyRingReplacement(

@@ -32,9 +32,8 @@ record InterruptedTargetCleanup(DecisionContext context) implements Decider {
         target.snapshots().stream().map(id -> state.snapshot(id).orElseThrow()).toList();
     List<Snapshot> finished =
         disks.stream()
-            .filter(
-                disk ->
-                    disk.committed().isPresent() && !missing.equals(Optional.of(disk.snapshotId())))
+            .filter(disk ->
+                disk.committed().isPresent() && !missing.equals(Optional.of(disk.snapshotId())))
             .toList();
     lifecycle().failNow(target, code, reason);
     if (!finished.isEmpty()) {

@@ -89,11 +89,10 @@ public record JournalLossDetector(DecisionContext context) implements Decider {
       return;
     }
     SiteImage.parse(report.entry())
-        .map(
-            siteImage ->
-                new HighestUsedVersion(
-                    new ImageNameId(siteImage.image().owner(), siteImage.image().name()),
-                    siteImage.highestNumber()))
+        .map(siteImage ->
+            new HighestUsedVersion(
+                new ImageNameId(siteImage.image().owner(), siteImage.image().name()),
+                siteImage.highestNumber()))
         .filter(used -> used.number() > HighestUsedVersion.of(state(), used.id()))
         .filter(used -> used.number() > new ImageVersions(state(), used.id()).highestNumber())
         .ifPresent(changes()::put);

@@ -39,10 +39,8 @@ public record LostReleaseRestorer(DecisionContext context, RegionId region) impl
     Optional<Version> matched =
         versions
             .find(image.version())
-            .filter(
-                version ->
-                    image.digest().isPresent()
-                        && versions.digest(version.id()).equals(image.digest()));
+            .filter(version ->
+                image.digest().isPresent() && versions.digest(version.id()).equals(image.digest()));
     if (matched.isEmpty() || matched.get().has(Status.WITHDRAWN)) {
       return;
     }

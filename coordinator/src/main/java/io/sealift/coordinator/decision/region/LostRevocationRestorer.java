@@ -150,11 +150,10 @@ public record LostRevocationRestorer(DecisionContext context, RegionId region) i
     List<Version> versions =
         imageVersions
             .newestFirst()
-            .filter(
-                version ->
-                    imageVersions
-                        .claimedBuilds(version.id())
-                        .anyMatch(withdrawnBuild.build()::isSameAs))
+            .filter(version ->
+                imageVersions
+                    .claimedBuilds(version.id())
+                    .anyMatch(withdrawnBuild.build()::isSameAs))
             .toList();
     versions.forEach(version -> versionLifecycle().changeStatus(version, Version.Status.WITHDRAWN));
     if (!versions.isEmpty()) {
@@ -186,11 +185,10 @@ public record LostRevocationRestorer(DecisionContext context, RegionId region) i
               .toList()) {
         versions
             .find(number)
-            .ifPresent(
-                version ->
-                    versionLifecycle()
-                        .changeStatus(
-                            version, ImageNameRecord.of(state(), versions.id()).firstStatus()));
+            .ifPresent(version ->
+                versionLifecycle()
+                    .changeStatus(
+                        version, ImageNameRecord.of(state(), versions.id()).firstStatus()));
         versionLifecycle().updateWithdrawnBuilds(versions.id().version(number));
       }
       return;

@@ -112,23 +112,21 @@ public final class PostRestoreRecords {
     put.accept(new Restore(now, List.of(), false, highestVersion, loss));
 
     for (Entity entity : affected.values()) {
-      if (entity instanceof Account account) {
-        suspend(account, put);
-      } else if (entity instanceof Share share) {
-        put.accept(new SuspendedRight.SuspendedShare(share));
-        records.put(share.key(), Optional.empty());
-      } else if (entity instanceof Region region) {
-        put.accept(new SuspendedRight.SuspendedRegion(region.region()));
-      } else if (entity instanceof JoinTokens tokens) {
-        put.accept(tokens.voided());
-      } else if (entity instanceof Operation operation) {
-        put.accept(
-            operation.failed("the cluster was restored from a backup; check the result", now));
-      } else if (entity instanceof RosStack stack) {
-        // The restore can make a copy fail, and a rollback would then delete the finished ones.
-        put.accept(stack.withRollback(stack.rollback().filter(RosStack.Rollback.DONE::equals)));
-      } else {
-        records.put(entity.key(), Optional.empty());
+      switch (entity) {
+        case Account account -> suspend(account, put);
+        case Share share -> {
+          put.accept(new SuspendedRight.SuspendedShare(share));
+          records.put(share.key(), Optional.empty());
+        }
+        case Region region -> put.accept(new SuspendedRight.SuspendedRegion(region.region()));
+        case JoinTokens tokens -> put.accept(tokens.voided());
+        case Operation operation ->
+            put.accept(
+                operation.failed("the cluster was restored from a backup; check the result", now));
+        case RosStack stack ->
+            // The restore can make a copy fail, and a rollback would then delete the finished ones.
+            put.accept(stack.withRollback(stack.rollback().filter(RosStack.Rollback.DONE::equals)));
+        default -> records.put(entity.key(), Optional.empty());
       }
     }
     return records;

@@ -118,10 +118,8 @@ public record RegionDecider(DecisionContext context) implements Decider {
     }
     RegionCommand.SetRegions set = (RegionCommand.SetRegions) command;
     set.regions()
-        .forEach(
-            name ->
-                change(
-                    RequestFieldValidator.region("region", name, state().regions()), set.change()));
+        .forEach(name ->
+            change(RequestFieldValidator.region("region", name, state().regions()), set.change()));
     HubRouting.requireShortRoutes(state());
     return String.join(",", set.regions());
   }
@@ -260,11 +258,10 @@ public record RegionDecider(DecisionContext context) implements Decider {
     }
     new RegionRemovalCheck(state(), region)
         .namesWithAffectedRules()
-        .forEach(
-            nameRecord ->
-                versionLifecycle()
-                    .changeRule(
-                        nameRecord.withRule(nameRecord.rule().map(rule -> rule.without(region)))));
+        .forEach(nameRecord ->
+            versionLifecycle()
+                .changeRule(
+                    nameRecord.withRule(nameRecord.rule().map(rule -> rule.without(region)))));
     HubRouting.regionsBehind(state(), region)
         .forEach(other -> changes().put(RegionSettings.of(state(), other).withoutHub()));
     PER_REGION_KINDS.forEach(kind -> changes().remove(kind + region));

@@ -151,11 +151,10 @@ public record RestoreDecider(DecisionContext context) implements Decider {
     List.copyOf(state().byPrefix(UnconfirmedImageName.KIND).keySet()).forEach(changes()::remove);
     Restore.of(state())
         .filter(restore -> !restore.confirmed())
-        .ifPresent(
-            restore -> {
-              saveOrFinish(restore.withConfirmed(true));
-              restore.compared().forEach(this::postponeDeletions);
-            });
+        .ifPresent(restore -> {
+          saveOrFinish(restore.withConfirmed(true));
+          restore.compared().forEach(this::postponeDeletions);
+        });
     changes().emit(events().confirmed(caller));
     return since.get().toString();
   }

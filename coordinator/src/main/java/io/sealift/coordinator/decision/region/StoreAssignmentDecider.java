@@ -134,11 +134,10 @@ public record StoreAssignmentDecider(DecisionContext context) implements Decider
     return missing
         .get()
         .found()
-        .orElseThrow(
-            () ->
-                RefusedException.conflict(
-                    "region",
-                    "the agents of region %s have found no store: mount or create an empty one, and start them again (in a trial, restart 'up')"
-                        .formatted(region)));
+        .orElseThrow(() ->
+            RefusedException.conflict(
+                "region",
+                "the agents of region %s have found no store: mount or create an empty one, and start them again (in a trial, restart 'up')"
+                    .formatted(region)));
   }
 }

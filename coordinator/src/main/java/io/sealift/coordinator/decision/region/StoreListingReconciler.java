@@ -82,25 +82,21 @@ final class StoreListingReconciler implements Decider {
     progress = new KeyRingReconciler(changes()).reconcilePage(progress, page);
     Map<SnapshotId, Runnable> stepsById = new TreeMap<>();
     page.snapshots()
-        .forEach(
-            discovered ->
-                stepsById.put(discovered.snapshotId(), () -> reconcileDiscovered(discovered)));
+        .forEach(discovered ->
+            stepsById.put(discovered.snapshotId(), () -> reconcileDiscovered(discovered)));
     page.problems()
-        .forEach(
-            problem ->
-                stepsById.put(
-                    problem.snapshotId(),
-                    () ->
-                        reconcileProblem(
-                            problem, problem.reason().attributedTo(operation.region()))));
-    stepsById.forEach(
-        (id, step) -> {
-          if (progress.isNew(id)) {
-            reconcileAbsent(uncompared().headMap(Snapshot.KIND + id));
-            step.run();
-            progress = progress.upTo(id);
-          }
-        });
+        .forEach(problem ->
+            stepsById.put(
+                problem.snapshotId(),
+                () ->
+                    reconcileProblem(problem, problem.reason().attributedTo(operation.region()))));
+    stepsById.forEach((id, step) -> {
+      if (progress.isNew(id)) {
+        reconcileAbsent(uncompared().headMap(Snapshot.KIND + id));
+        step.run();
+        progress = progress.upTo(id);
+      }
+    });
   }
 
   void end() {
@@ -263,12 +259,9 @@ final class StoreListingReconciler implements Decider {
     FailureCode code = problem.code();
     Optional<Snapshot> existing = state().snapshot(problem.snapshotId()).filter(this::isInRegion);
     if (existing.isEmpty() || (isInterrupted(existing.get()) && code != FailureCode.SOURCE_GONE)) {
-      existing.ifPresent(
-          snapshot ->
-              failTarget(
-                  snapshot,
-                  code,
-                  "it was finished after the backup, but cannot be read: " + reason));
+      existing.ifPresent(snapshot ->
+          failTarget(
+              snapshot, code, "it was finished after the backup, but cannot be read: " + reason));
       skip(problem, reason);
     } else if (existing.get().status() == Snapshot.Status.CREATING) {
       progress = progress.countKnown();
@@ -296,11 +289,9 @@ final class StoreListingReconciler implements Decider {
     problem
         .keyId()
         .filter(key -> !RebuildScheduler.isUsable(state(), key))
-        .ifPresent(
-            key ->
-                changes()
-                    .putIfChanged(
-                        UnreadableSnapshotsMarker.of(state(), operation.region()).with(key)));
+        .ifPresent(key ->
+            changes()
+                .putIfChanged(UnreadableSnapshotsMarker.of(state(), operation.region()).with(key)));
   }
 
   private void markLost(Snapshot snapshot) {

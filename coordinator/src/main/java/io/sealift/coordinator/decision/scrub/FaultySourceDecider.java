@@ -122,11 +122,10 @@ public record FaultySourceDecider(DecisionContext context) implements Decider {
     state()
         .snapshot(report.snapshotId())
         .filter(source -> !reporter.distrusts(state(), source.snapshotId()))
-        .ifPresent(
-            source -> {
-              recordMismatch(source, reporter);
-              integrityChecks().checkSuspect(source);
-            });
+        .ifPresent(source -> {
+          recordMismatch(source, reporter);
+          integrityChecks().checkSuspect(source);
+        });
     return report.snapshotId().value();
   }
 

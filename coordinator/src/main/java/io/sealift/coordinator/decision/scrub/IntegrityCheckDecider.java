@@ -37,9 +37,6 @@ public record IntegrityCheckDecider(DecisionContext context) implements Decider 
    */
   private static final int MAX_SUSPICIONS_PER_REGION = 32;
 
-  private static final String DAMAGED_MESSAGE =
-      "the image is damaged (%s); Sealift repairs it if another region has a healthy copy";
-
   /**
    * Whether integrity checks and repairs may run in the region: it must be usable, and must not
    * await its comparison after a restore.
@@ -154,7 +151,12 @@ public record IntegrityCheckDecider(DecisionContext context) implements Decider 
             report.region(),
             report.problems().stream().map(SnapshotVerificationProblem::reason).toList());
     boolean isDamaged = report.problems().stream().anyMatch(SnapshotVerificationProblem::damage);
-    return operation.failed(isDamaged ? DAMAGED_MESSAGE.formatted(reasons) : reasons, now());
+    String message =
+        isDamaged
+            ? "the image is damaged (%s); Sealift repairs it if another region has a healthy copy"
+                .formatted(reasons)
+            : reasons;
+    return operation.failed(message, now());
   }
 
   private boolean coversWholeSnapshot(SnapshotVerificationRange range) {
@@ -171,9 +173,8 @@ public record IntegrityCheckDecider(DecisionContext context) implements Decider 
    */
   private void onCheckPassed(SnapshotId id, Instant started) {
     findFinished(id)
-        .filter(
-            snapshot ->
-                snapshot.damage().filter(damage -> !damage.since().isAfter(started)).isPresent())
+        .filter(snapshot ->
+            snapshot.damage().filter(damage -> !damage.since().isAfter(started)).isPresent())
         .ifPresent(health()::markIntact);
   }
 
@@ -184,24 +185,19 @@ public record IntegrityCheckDecider(DecisionContext context) implements Decider 
     problems.stream()
         .filter(SnapshotVerificationProblem::damage)
         .findFirst()
-        .ifPresent(
-            damage ->
-                findFinished(id)
-                    .ifPresent(
-                        snapshot ->
-                            health()
-                                .markDamaged(
-                                    snapshot, damage.reason().attributedTo(report.region()))));
+        .ifPresent(damage ->
+            findFinished(id)
+                .ifPresent(snapshot ->
+                    health().markDamaged(snapshot, damage.reason().attributedTo(report.region()))));
     return problems;
   }
 
   private Optional<Snapshot> findFinished(SnapshotId id) {
     return state()
         .snapshot(id)
-        .filter(
-            snapshot ->
-                snapshot.status() == Snapshot.Status.AVAILABLE
-                    || snapshot.status() == Snapshot.Status.DAMAGED);
+        .filter(snapshot ->
+            snapshot.status() == Snapshot.Status.AVAILABLE
+                || snapshot.status() == Snapshot.Status.DAMAGED);
   }
 
   /**

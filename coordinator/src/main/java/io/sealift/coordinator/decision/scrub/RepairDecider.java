@@ -142,14 +142,12 @@ public record RepairDecider(DecisionContext context) implements Decider {
     String copy = "healthy copy of snapshot %s with a usable key".formatted(damaged.snapshotId());
     return sourceRegion
         .map(region -> "region %s has no %s".formatted(region, copy))
-        .or(
-            () ->
-                RegionSettings.of(state(), damaged.region())
-                    .via()
-                    .map(
-                        hub ->
-                            "its hub %s has no %s; copy the image there, or name another region with --from"
-                                .formatted(hub, copy)))
+        .or(() ->
+            RegionSettings.of(state(), damaged.region())
+                .via()
+                .map(hub ->
+                    "its hub %s has no %s; copy the image there, or name another region with --from"
+                        .formatted(hub, copy)))
         .orElse("no region has a " + copy);
   }
 
@@ -162,17 +160,14 @@ public record RepairDecider(DecisionContext context) implements Decider {
     KeyReference key = damaged.keyReference();
     return permissions()
         .checkKey(damaged.account(), key)
-        .or(
-            () ->
-                state()
-                    .key(key)
-                    .filter(regionKey -> !regionKey.missingVersions().isEmpty())
-                    .map(
-                        regionKey ->
-                            new TargetPermissionChecker.MissingRight(
-                                FailureCode.KEY_NOT_FOUND,
-                                "the key ring of region %s is outdated"
-                                    .formatted(damaged.region()))));
+        .or(() ->
+            state()
+                .key(key)
+                .filter(regionKey -> !regionKey.missingVersions().isEmpty())
+                .map(regionKey ->
+                    new TargetPermissionChecker.MissingRight(
+                        FailureCode.KEY_NOT_FOUND,
+                        "the key ring of region %s is outdated".formatted(damaged.region()))));
   }
 
   /**
@@ -196,7 +191,7 @@ public record RepairDecider(DecisionContext context) implements Decider {
         .sorted(
             Comparator.<Snapshot, Boolean>comparing(source -> !hasAgent(source.region()))
                 .thenComparing(source -> roster().isLinkDown(source.region(), snapshot.region()))
-                .thenComparing(source -> triedSources(snapshot).indexOf(source.snapshotId()))
+                .thenComparingInt(source -> triedSources(snapshot).indexOf(source.snapshotId()))
                 .thenComparing(source -> !source.region().equals(snapshot.region()))
                 .thenComparing(source -> roster().link(source.region(), snapshot.region())));
   }
@@ -205,19 +200,15 @@ public record RepairDecider(DecisionContext context) implements Decider {
       Snapshot damaged, Optional<RegionId> sourceRegion, Snapshot.Status status) {
     return roster()
         .openFirst(() -> state().health().copiesOf(damaged, status), damaged.region())
-        .filter(
-            source ->
-                sourceRegion
-                    .map(source.region()::equals)
-                    .orElseGet(
-                        () -> HubRouting.isDirect(state(), source.region(), damaged.region())))
-        .filter(
-            source ->
-                state().regions().contains(source.region())
-                    && IntegrityCheckDecider.mayRun(state(), source.region()))
-        .filter(
-            source ->
-                source.prepared().isPresent() && IntegrityCheckDecider.isReadable(state(), source))
+        .filter(source ->
+            sourceRegion
+                .map(source.region()::equals)
+                .orElseGet(() -> HubRouting.isDirect(state(), source.region(), damaged.region())))
+        .filter(source ->
+            state().regions().contains(source.region())
+                && IntegrityCheckDecider.mayRun(state(), source.region()))
+        .filter(source ->
+            source.prepared().isPresent() && IntegrityCheckDecider.isReadable(state(), source))
         .limit(MAX_CANDIDATES);
   }
 

@@ -90,9 +90,8 @@ public record ScrubScheduler(DecisionContext context) implements Decider {
     state()
         .health()
         .oldest(region)
-        .ifPresent(
-            oldest ->
-                changes().put(scrub.at(new Scrub.Pass(now(), Scrub.Position.of(oldest, 0), 0))));
+        .ifPresent(oldest ->
+            changes().put(scrub.at(new Scrub.Pass(now(), Scrub.Position.of(oldest, 0), 0))));
   }
 
   /**
@@ -124,16 +123,14 @@ public record ScrubScheduler(DecisionContext context) implements Decider {
       RegionId region, Scrub.Pass pass, Scrub.Position position) {
     Optional<Snapshot> candidate = state().health().atScrubPosition(region, position);
     return candidate
-        .filter(
-            snapshot ->
-                snapshot.createdAt().isAfter(pass.startedAt())
-                    && snapshot.createdAt().isBefore(futureThreshold()))
-        .map(
-            newer ->
-                state()
-                    .health()
-                    .atScrubPosition(
-                        region, new Scrub.Position(futureThreshold(), newer.snapshotId(), 0)))
+        .filter(snapshot ->
+            snapshot.createdAt().isAfter(pass.startedAt())
+                && snapshot.createdAt().isBefore(futureThreshold()))
+        .map(newer ->
+            state()
+                .health()
+                .atScrubPosition(
+                    region, new Scrub.Position(futureThreshold(), newer.snapshotId(), 0)))
         .orElse(candidate);
   }
 

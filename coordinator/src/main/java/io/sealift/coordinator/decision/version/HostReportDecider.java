@@ -121,10 +121,8 @@ public record HostReportDecider(
   /** Whether both keys come from a {@code join} of the report's region, as after a restore. */
   private boolean hasJoinedAgain(FollowingHost host) {
     return Stream.of(accessKeyId, host.accessKeyId())
-        .map(
-            id ->
-                id.flatMap(state().accessKeys()::find)
-                    .flatMap(Account.StoredAccessKey::joinedRegion))
+        .map(id ->
+            id.flatMap(state().accessKeys()::find).flatMap(Account.StoredAccessKey::joinedRegion))
         .allMatch(Optional.of(host.report().region())::equals);
   }
 
@@ -153,10 +151,9 @@ public record HostReportDecider(
     // Drop the reports that no longer count, and those about deleted names, which users cannot
     // remove.
     FollowingHost.of(state(), account).stream()
-        .filter(
-            other ->
-                !state().accessKeys().isValid(other)
-                    || state().names().numbers(other.nameId()).findAny().isEmpty())
+        .filter(other ->
+            !state().accessKeys().isValid(other)
+                || state().names().numbers(other.nameId()).findAny().isEmpty())
         .forEach(other -> changes().remove(other.key()));
     if (!hasRoom(region, addedBytes)) {
       throw withRemedy(

@@ -61,21 +61,16 @@ record PilotDecider(DecisionContext context, ImageVersions versions, Replication
 
   private Optional<Instant> testEnd() {
     return rule.releaseAfterSeconds()
-        .flatMap(
-            seconds ->
-                versions
-                    .ready()
-                    .flatMap(Version::pilotSince)
-                    .map(since -> since.plusSeconds(seconds)));
+        .flatMap(seconds ->
+            versions.ready().flatMap(Version::pilotSince).map(since -> since.plusSeconds(seconds)));
   }
 
   /** Returns the delay until the test's result must be checked; empty if no test can release. */
   Optional<Duration> nextCheck() {
     return testEnd()
-        .map(
-            end ->
-                end.isAfter(engineTime())
-                    ? Duration.between(engineTime(), end)
-                    : ReplicationReconciler.POLL_INTERVAL);
+        .map(end ->
+            end.isAfter(engineTime())
+                ? Duration.between(engineTime(), end)
+                : ReplicationReconciler.POLL_INTERVAL);
   }
 }

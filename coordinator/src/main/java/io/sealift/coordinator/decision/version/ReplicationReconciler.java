@@ -184,10 +184,9 @@ public record ReplicationReconciler(DecisionContext context) implements Decider 
     if (isRuleCopy(image)
         && (isGone || isRelayed)
         && planner.sources(image.version(), image.region()).stream()
-            .anyMatch(
-                source ->
-                    isBetter.test(roster().link(source.region(), image.region()))
-                        && !target.reporter().distrusts(state(), source))) {
+            .anyMatch(source ->
+                isBetter.test(roster().link(source.region(), image.region()))
+                    && !target.reporter().distrusts(state(), source))) {
       new SourceFailover(context).switchToBest(target);
     }
   }
@@ -261,7 +260,7 @@ public record ReplicationReconciler(DecisionContext context) implements Decider 
     VersionId version = job.imageVersion().orElseThrow();
     if (ReplicationRetryPolicy.awaitsManualRetry(state(), version, region)) {
       recordCopy(version, region, Optional.empty());
-      Optional<Duration> unused = reconcile(version.nameId());
+      var _ = reconcile(version.nameId());
     }
     return Optional.of(
         new ImageVersions(state(), version.nameId())

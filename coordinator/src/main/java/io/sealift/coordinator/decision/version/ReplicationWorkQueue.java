@@ -48,11 +48,10 @@ public final class ReplicationWorkQueue {
   public void scheduleAt(ImageNameId nameId, Optional<Instant> time) {
     Optional.ofNullable(scheduled.remove(nameId)).ifPresent(byTime::remove);
     time.map(at -> new TimestampedId<>(at, nameId))
-        .ifPresent(
-            entry -> {
-              scheduled.put(nameId, entry);
-              byTime.add(entry);
-            });
+        .ifPresent(entry -> {
+          scheduled.put(nameId, entry);
+          byTime.add(entry);
+        });
   }
 
   /**

@@ -49,22 +49,22 @@ public record VersionDecider(
    *     version's status, a pin or a replication rule forbids it
    */
   public String decide(ImageVersionCommand command) {
-    if (command instanceof ImageVersionCommand.Replicate replicate) {
-      return replicate(replicate.change());
-    } else if (command instanceof ImageVersionCommand.StopReplication stop) {
-      return stopReplication(requireOwn(stop.name()).versions());
-    } else if (command instanceof ImageVersionCommand.ChangeVersion change) {
-      return change(change);
-    } else if (command instanceof ImageVersionCommand.SignVersion sign) {
-      return sign(sign);
-    } else if (command instanceof ImageVersionCommand.ChangeShares shares) {
-      return new ShareDecider(context).change(account, shares);
-    } else if (command instanceof ImageVersionCommand.DropShare drop) {
-      return new ShareDecider(context).drop(account, drop.image());
-    } else if (command instanceof ImageVersionCommand.HostsHeard) {
-      return "hosts"; // EngineDecider keeps these times in memory.
-    }
-    return delete((ImageVersionCommand.DeleteVersions) command);
+    return switch (command) {
+      case ImageVersionCommand.Replicate replicate -> replicate(replicate.change());
+      case ImageVersionCommand.StopReplication stop ->
+          stopReplication(requireOwn(stop.name()).versions());
+      case ImageVersionCommand.ChangeVersion change -> change(change);
+      case ImageVersionCommand.SignVersion sign -> sign(sign);
+      case ImageVersionCommand.ChangeShares shares ->
+          new ShareDecider(context).change(account, shares);
+      case ImageVersionCommand.DropShare drop ->
+          new ShareDecider(context).drop(account, drop.image());
+      case ImageVersionCommand.HostsHeard _ ->
+          "hosts"; // EngineDecider keeps these times in memory.
+      case ImageVersionCommand.DeleteVersions delete -> delete(delete);
+      case ImageVersionCommand.ReportHost _, ImageVersionCommand.RemoveHost _ ->
+          throw new IllegalArgumentException("HostReportDecider decides on the reports of hosts");
+    };
   }
 
   private ImageReference requireOwn(String text) {
@@ -143,7 +143,7 @@ public record VersionDecider(
     }
     changes().put(ImageNameRecord.of(state(), versions.id()).withRule(Optional.empty()));
     for (Version version :
-        versions.newestFirst().sorted(Comparator.comparing(Version::number)).toList()) {
+        versions.newestFirst().sorted(Comparator.comparingInt(Version::number)).toList()) {
       Version cleared = version.withExpiredAt(Map.of()).withCopies(List.of());
       boolean isOpen = cleared.status().isOpen();
       if (isOpen && versions.isFinished(cleared)) {
@@ -164,9 +164,8 @@ public record VersionDecider(
             .versions()
             .claimedBuilds(id)
             .findFirst()
-            .orElseThrow(
-                () ->
-                    RefusedException.conflict(FIELD, "the import of %s has failed".formatted(id)));
+            .orElseThrow(() ->
+                RefusedException.conflict(FIELD, "the import of %s has failed".formatted(id)));
     versionLifecycle()
         .sign(
             id,
@@ -182,12 +181,11 @@ public record VersionDecider(
   private Optional<VersionId> deletedWithdrawn(ImageName name) {
     ImageNameId id = new ImageNameId(account, name.name());
     return ImageNameRecord.of(state(), id).withdrawn().stream()
-        .filter(
-            entry ->
-                name.version().equals(Optional.of(Integer.toString(entry.number())))
-                    || name.digest().equals(Optional.of(entry.build().digest().value())))
+        .filter(entry ->
+            name.version().equals(Optional.of(Integer.toString(entry.number())))
+                || name.digest().equals(Optional.of(entry.build().digest().value())))
         .map(entry -> id.version(entry.number()))
-        .max(Comparator.comparing(VersionId::number))
+        .max(Comparator.comparingInt(VersionId::number))
         .filter(version -> name.account().isEmpty() && state().names().images(version).isEmpty());
   }
 
@@ -256,9 +254,8 @@ public record VersionDecider(
         versions
             .newestFirst()
             .flatMap(version -> versions.claimedBuilds(version.id()))
-            .map(
-                other ->
-                    new Build(digest, other.bootMode(), other.architecture(), other.platform()));
+            .map(other ->
+                new Build(digest, other.bootMode(), other.architecture(), other.platform()));
     Build buildWithoutBootFacts =
         new Build(digest, Optional.empty(), Optional.empty(), Optional.empty());
     changes()
@@ -286,11 +283,10 @@ public record VersionDecider(
       versions.stream()
           .filter(Version::pinned)
           .findFirst()
-          .ifPresent(
-              pinned -> {
-                throw RefusedException.conflict(
-                    FIELD, "%s is pinned; unpin it first".formatted(pinned.id()));
-              });
+          .ifPresent(pinned -> {
+            throw RefusedException.conflict(
+                FIELD, "%s is pinned; unpin it first".formatted(pinned.id()));
+          });
       if (!delete.allVersions()) {
         DeletionValidator.requireRuleStays(imageVersions);
         releases(imageVersions).stepBackIfLatest(versions.get(0), false);
@@ -334,7 +330,11 @@ public record VersionDecider(
     // The oldest are deleted first, so that the latest never moves to a version that is about to be
     // deleted.
     List<Version> versions =
-        reference.versions().newestFirst().sorted(Comparator.comparing(Version::number)).toList();
+        reference
+            .versions()
+            .newestFirst()
+            .sorted(Comparator.comparingInt(Version::number))
+            .toList();
     if (versions.size() > 1 && !allVersions) {
       throw RefusedException.invalid(
           FIELD,

@@ -88,13 +88,12 @@ public record VersionReleaseDecider(DecisionContext context, ImageVersions versi
     // the next one becomes ready.
     Optional<Version> next =
         releasable.fullyReplicated().stream()
-            .filter(
-                version ->
-                    (releasable.isAutomatic() && !version.needsApproval())
-                        || !version.has(Status.READY))
+            .filter(version ->
+                (releasable.isAutomatic() && !version.needsApproval())
+                    || !version.has(Status.READY))
             .min(
                 Comparator.<Version, Boolean>comparing(version -> !version.has(Status.READY))
-                    .thenComparing(Version::number));
+                    .thenComparingInt(Version::number));
     if (next.isPresent()) {
       versionLifecycle()
           .changeStatus(next.get(), next.get().has(Status.READY) ? Status.RELEASED : Status.READY);
@@ -131,14 +130,12 @@ public record VersionReleaseDecider(DecisionContext context, ImageVersions versi
             .toList();
     Optional<Version> candidate =
         eligible.stream()
-            .filter(
-                version ->
-                    version.has(Status.CANDIDATE)
-                        && planner.stuckRegions(version.id(), requiredRegions()).isEmpty())
-            .filter(
-                version ->
-                    !planner.sources(version.id()).isEmpty()
-                        || planner.sources(eligible.get(0).id()).isEmpty())
+            .filter(version ->
+                version.has(Status.CANDIDATE)
+                    && planner.stuckRegions(version.id(), requiredRegions()).isEmpty())
+            .filter(version ->
+                !planner.sources(version.id()).isEmpty()
+                    || planner.sources(eligible.get(0).id()).isEmpty())
             .findFirst()
             .or(() -> eligible.stream().findFirst());
     candidate.ifPresent(version -> versionLifecycle().changeStatus(version, Status.CANDIDATE));
@@ -220,9 +217,8 @@ public record VersionReleaseDecider(DecisionContext context, ImageVersions versi
         .map(image -> ExtendedImageAttributes.of(state(), image.imageId()))
         .filter(attributes -> attributes.status() == ExtendedImageAttributes.Status.DEPRECATED)
         .toList()
-        .forEach(
-            attributes ->
-                changes().put(attributes.withStatus(ExtendedImageAttributes.Status.CURRENT)));
+        .forEach(attributes ->
+            changes().put(attributes.withStatus(ExtendedImageAttributes.Status.CURRENT)));
   }
 
   void requireConfirmed() {

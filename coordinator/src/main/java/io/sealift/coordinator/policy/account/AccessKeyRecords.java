@@ -36,9 +36,8 @@ public record AccessKeyRecords(ClusterState state, AccountId account, String acc
   /** Returns the versions that the key has imported, by name and number. */
   public Stream<Version> versions() {
     return state.all(Version.class, Version.KIND + account + "/").stream()
-        .filter(
-            version ->
-                version.importer().map(Importer::accessKeyId).equals(Optional.of(accessKeyId)))
+        .filter(version ->
+            version.importer().map(Importer::accessKeyId).equals(Optional.of(accessKeyId)))
         .sorted(Comparator.comparing(Version::id));
   }
 
@@ -122,15 +121,13 @@ public record AccessKeyRecords(ClusterState state, AccountId account, String acc
     DigestMismatch.Reporter reporter = DigestMismatch.Reporter.ofKey(account, successor);
     List<Entity> inherited = new ArrayList<>();
     inherited.addAll(
-        changedVersions(
-            version ->
-                version.withImporter(Optional.of(new Importer(successor, version.isTrusted())))));
+        changedVersions(version ->
+            version.withImporter(Optional.of(new Importer(successor, version.isTrusted())))));
     holds().forEach(hold -> inherited.add(hold.withSuccessor(successor)));
     hosts().forEach(host -> inherited.add(host.withAccessKeyId(Optional.of(successor))));
     mismatchReports()
-        .forEach(
-            report ->
-                inherited.add(new DigestMismatch(report.snapshotId(), reporter, report.since())));
+        .forEach(report ->
+            inherited.add(new DigestMismatch(report.snapshotId(), reporter, report.since())));
     // A successor with another scope might not be allowed to run these jobs, so they fail.
     if (scopeOf(successor).equals(scopeOf(accessKeyId))) {
       state

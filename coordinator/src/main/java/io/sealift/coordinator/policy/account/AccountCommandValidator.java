@@ -202,13 +202,11 @@ public record AccountCommandValidator(ClusterState state, AccountId caller) {
     }
     account
         .accessKey(request.accessKeyId())
-        .ifPresent(
-            oldKey ->
-                keys.replaceAll(
-                    key ->
-                        request.successor().equals(Optional.of(key.id()))
-                            ? JoinedMachineAccessKeys.successor(oldKey, key)
-                            : key));
+        .ifPresent(oldKey ->
+            keys.replaceAll(key ->
+                request.successor().equals(Optional.of(key.id()))
+                    ? JoinedMachineAccessKeys.successor(oldKey, key)
+                    : key));
     Account updatedAccount = account.withAccessKeys(keys);
     if (!hasAdministratorAfter(state, updatedAccount)) {
       throw RefusedException.conflict(
@@ -295,9 +293,8 @@ public record AccountCommandValidator(ClusterState state, AccountId caller) {
   public Account requireAccount(String id) {
     return state
         .account(id)
-        .orElseThrow(
-            () ->
-                RefusedException.notFound("accountId", "there is no such account")
-                    .remedy("to see all", "account list"));
+        .orElseThrow(() ->
+            RefusedException.notFound("accountId", "there is no such account")
+                .remedy("to see all", "account list"));
   }
 }

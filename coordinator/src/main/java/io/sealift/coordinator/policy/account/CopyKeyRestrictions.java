@@ -42,13 +42,9 @@ public record CopyKeyRestrictions(
         .find(accessKeyId)
         .flatMap(StoredAccessKey::scope)
         .filter(AccessScope::onlyCopies)
-        .map(
-            scope ->
-                new CopyKeyRestrictions(
-                    state,
-                    state.accessKeys().ownerOf(accessKeyId).orElseThrow(),
-                    accessKeyId,
-                    scope));
+        .map(scope ->
+            new CopyKeyRestrictions(
+                state, state.accessKeys().ownerOf(accessKeyId).orElseThrow(), accessKeyId, scope));
   }
 
   /**
@@ -70,20 +66,18 @@ public record CopyKeyRestrictions(
   }
 
   private void require(Command command) {
-    if (command instanceof Command.SubmitCopy submit) {
-      requireCopy(submit.request(), submit.options());
-    } else if (command instanceof Command.ControlJob control
-        && control.action() == Command.Action.CANCEL) {
-      requireOwnJob(control.jobId());
-    } else if (command instanceof CatalogCommand.CancelCopy cancel) {
-      requireOwnJob(
-          state
-              .image(cancel.imageId())
-              .filter(image -> image.account().equals(account) && scope.covers(account, image))
-              .orElseThrow(() -> AccountScopedLookup.noImage(cancel.imageId()))
-              .jobId());
-    } else {
-      throw outOfScope();
+    switch (command) {
+      case Command.SubmitCopy submit -> requireCopy(submit.request(), submit.options());
+      case Command.ControlJob control when control.action() == Command.Action.CANCEL ->
+          requireOwnJob(control.jobId());
+      case CatalogCommand.CancelCopy cancel ->
+          requireOwnJob(
+              state
+                  .image(cancel.imageId())
+                  .filter(image -> image.account().equals(account) && scope.covers(account, image))
+                  .orElseThrow(() -> AccountScopedLookup.noImage(cancel.imageId()))
+                  .jobId());
+      default -> throw outOfScope();
     }
   }
 

@@ -66,11 +66,10 @@ public final class JoinTokenValidator {
             Optional.empty(),
             request
                 .imagesOf()
-                .map(
-                    name ->
-                        new JoinedMachineAccessKeys(state, region)
-                            .requireEnabledAccount(name)
-                            .accountId()),
+                .map(name ->
+                    new JoinedMachineAccessKeys(state, region)
+                        .requireEnabledAccount(name)
+                        .accountId()),
             Optional.empty()));
     return regionTokens.withTokens(tokens);
   }
@@ -93,18 +92,16 @@ public final class JoinTokenValidator {
     Optional<CatalogChange> keyChange =
         token
             .imagesOf()
-            .flatMap(
-                account ->
-                    request
-                        .login()
-                        .map(
-                            login ->
-                                new JoinedMachineAccessKeys(state, regionTokens.region())
-                                    .grant(
-                                        account,
-                                        login,
-                                        creatorAccessKey(state, token)
-                                            .flatMap(Account.StoredAccessKey::expiresAt))));
+            .flatMap(account ->
+                request
+                    .login()
+                    .map(login ->
+                        new JoinedMachineAccessKeys(state, regionTokens.region())
+                            .grant(
+                                account,
+                                login,
+                                creatorAccessKey(state, token)
+                                    .flatMap(Account.StoredAccessKey::expiresAt))));
     List<Entity> records = new ArrayList<>(keyChange.map(CatalogChange::put).orElse(List.of()));
     records.add(
         regionTokens.replace(token.used(request.holder(), keyChange.map(CatalogChange::subject))));

@@ -61,10 +61,9 @@ public record JoinedMachineAccessKeys(ClusterState state, RegionId region) {
     boolean isReplaced = Region.of(state, region).flatMap(Region::replacedAt).isPresent();
     List<AccountId> owners =
         accounts().stream()
-            .filter(
-                account ->
-                    account.accessKeys().stream()
-                        .anyMatch(key -> belongsToRegion(key) && (key.enabled() || isReplaced)))
+            .filter(account ->
+                account.accessKeys().stream()
+                    .anyMatch(key -> belongsToRegion(key) && (key.enabled() || isReplaced)))
             .map(Account::accountId)
             .toList();
     return owners.size() == 1 ? Optional.of(owners.get(0)) : Optional.empty();
@@ -91,10 +90,9 @@ public record JoinedMachineAccessKeys(ClusterState state, RegionId region) {
     Account account =
         state
             .account(name)
-            .orElseThrow(
-                () ->
-                    RefusedException.notFound(FIELD, "there is no such account")
-                        .remedy("to see all", "account list"));
+            .orElseThrow(() ->
+                RefusedException.notFound(FIELD, "there is no such account")
+                    .remedy("to see all", "account list"));
     if (account.accessKeys().stream().noneMatch(StoredAccessKey::enabled)) {
       throw unusableAccountError(account, "is disabled: it has no enabled access key");
     }
@@ -117,9 +115,8 @@ public record JoinedMachineAccessKeys(ClusterState state, RegionId region) {
             .earlierKeyId()
             .flatMap(account::accessKey)
             .filter(key -> belongsToRegion(key) && key.enabled())
-            .filter(
-                key ->
-                    !key.expiresAt().orElse(Instant.MAX).isBefore(expiresAt.orElse(Instant.MAX)));
+            .filter(key ->
+                !key.expiresAt().orElse(Instant.MAX).isBefore(expiresAt.orElse(Instant.MAX)));
     if (earlierKey.isPresent()) {
       return CatalogChange.of(earlierKey.get().id());
     }

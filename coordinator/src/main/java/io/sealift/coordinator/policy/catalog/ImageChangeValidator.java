@@ -63,9 +63,8 @@ public final class ImageChangeValidator {
     }
     change
         .name()
-        .ifPresent(
-            name ->
-                lookup.requireFreeName("name", image.region(), name, Optional.of(image.imageId())));
+        .ifPresent(name ->
+            lookup.requireFreeName("name", image.region(), name, Optional.of(image.imageId())));
     Image.Attributes oldAttributes = image.attributes();
     Image.Attributes attributes =
         oldAttributes

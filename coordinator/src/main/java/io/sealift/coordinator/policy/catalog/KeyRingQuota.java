@@ -67,11 +67,10 @@ public record KeyRingQuota(ClusterState state, AccountId account, RegionId regio
         state.references().keysIn(region).stream()
             .filter(key -> !key.isRegionOwned() && key.isVisibleTo(account))
             .map(RegionKey::description)
-            .mapToLong(
-                key ->
-                    KEY_BYTES
-                        + (long) VERSION_BYTES * key.version()
-                        + key.description().getBytes(StandardCharsets.UTF_8).length)
+            .mapToLong(key ->
+                KEY_BYTES
+                    + (long) VERSION_BYTES * key.version()
+                    + key.description().getBytes(StandardCharsets.UTF_8).length)
             .sum();
     if (bytes > MAX_BYTES) {
       throw RefusedException.forbidden(

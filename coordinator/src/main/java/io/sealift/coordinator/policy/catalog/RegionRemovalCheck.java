@@ -32,35 +32,29 @@ public record RegionRemovalCheck(ClusterState state, RegionId region) {
             .toList();
     Stream<String> soleImageCopies =
         images.stream()
-            .filter(
-                image ->
-                    new ImageVersions(state, image.version().nameId())
-                        .images(image.version())
-                        .noneMatch(
-                            other ->
-                                !other.region().equals(region)
-                                    && other.isFinished()
-                                    && UnusableReason.of(state, other).isEmpty()))
-            .map(
-                image ->
-                    "%s (%s) of account %s"
-                        .formatted(image.version(), image.imageId(), image.account()));
+            .filter(image ->
+                new ImageVersions(state, image.version().nameId())
+                    .images(image.version())
+                    .noneMatch(other ->
+                        !other.region().equals(region)
+                            && other.isFinished()
+                            && UnusableReason.of(state, other).isEmpty()))
+            .map(image ->
+                "%s (%s) of account %s"
+                    .formatted(image.version(), image.imageId(), image.account()));
     Stream<String> soleSnapshotCopies =
         state.snapshots().in(region).stream()
-            .filter(
-                disk ->
-                    disk.committed().isPresent()
-                        && !disk.isLost()
-                        && state.images().usingSnapshot(disk.snapshotId()).isEmpty())
-            .filter(
-                disk ->
-                    state
-                        .health()
-                        .copiesOf(disk, Snapshot.Status.AVAILABLE)
-                        .noneMatch(
-                            other ->
-                                !other.region().equals(region)
-                                    && UnusableReason.of(state, other).isEmpty()))
+            .filter(disk ->
+                disk.committed().isPresent()
+                    && !disk.isLost()
+                    && state.images().usingSnapshot(disk.snapshotId()).isEmpty())
+            .filter(disk ->
+                state
+                    .health()
+                    .copiesOf(disk, Snapshot.Status.AVAILABLE)
+                    .noneMatch(other ->
+                        !other.region().equals(region)
+                            && UnusableReason.of(state, other).isEmpty()))
             .map(disk -> "snapshot %s of account %s".formatted(disk.snapshotId(), disk.account()));
     return new RegionRemovalJson(
         region,
@@ -88,9 +82,8 @@ public record RegionRemovalCheck(ClusterState state, RegionId region) {
   public List<ImageNameRecord> namesWithAffectedRules() {
     return state.names().withRules().stream()
         .map(id -> ImageNameRecord.of(state, id))
-        .filter(
-            nameRecord ->
-                !nameRecord.rule().map(rule -> rule.without(region)).equals(nameRecord.rule()))
+        .filter(nameRecord ->
+            !nameRecord.rule().map(rule -> rule.without(region)).equals(nameRecord.rule()))
         .toList();
   }
 

@@ -87,10 +87,8 @@ public record TagChangeValidator(ClusterState state, AccountId account) {
         .filter(snapshot -> isIn(region, snapshot.region()))
         .map(Snapshot::snapshotId)
         .map(snapshotId -> SnapshotAttributes.of(lookup.state(), snapshotId))
-        .orElseThrow(
-            () ->
-                new RefusedException(
-                    RefusalReason.NO_SUCH_RESOURCE, "snapshotId", "snapshot " + id));
+        .orElseThrow(() ->
+            new RefusedException(RefusalReason.NO_SUCH_RESOURCE, "snapshotId", "snapshot " + id));
   }
 
   private static boolean isIn(Optional<String> requestedRegion, RegionId region) {

@@ -219,9 +219,8 @@ public final class CopyRequestValidator {
                 .orElse(requestedImage);
     CopySource image =
         CopySource.find(state, lookup.account(), region, id)
-            .orElseThrow(
-                () ->
-                    AccountScopedLookup.noImage(AccountScopedLookup.describeInRegion(id, region)));
+            .orElseThrow(() ->
+                AccountScopedLookup.noImage(AccountScopedLookup.describeInRegion(id, region)));
     requireReady(image);
     List<Snapshot> snapshots = new ArrayList<>();
     for (SnapshotId snapshotId : image.image().snapshots()) {
@@ -257,9 +256,8 @@ public final class CopyRequestValidator {
     Optional<VersionId> version =
         source
             .image()
-            .flatMap(
-                image ->
-                    versionResolver.resolve(field, image.image(), targetRequest.name(), region));
+            .flatMap(image ->
+                versionResolver.resolve(field, image.image(), targetRequest.name(), region));
     Optional<KeyReference> ruleKey =
         targetRequest.encrypt().isEmpty()
             ? version.flatMap(id -> lookup.ruleKey(field + ".keyId", id.nameId(), region))
@@ -356,11 +354,10 @@ public final class CopyRequestValidator {
         target.name().orElse(inheritsTexts ? sourceName : ""),
         target
             .description()
-            .or(
-                () ->
-                    inheritsTexts
-                        ? sourceAttributes.flatMap(Image.Attributes::description)
-                        : Optional.empty()),
+            .or(() ->
+                inheritsTexts
+                    ? sourceAttributes.flatMap(Image.Attributes::description)
+                    : Optional.empty()),
         target.resourceGroup(),
         RequestFieldValidator.mergeTags(field + ".tags", inheritedTags, tags));
   }

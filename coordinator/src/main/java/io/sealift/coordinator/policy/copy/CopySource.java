@@ -22,14 +22,12 @@ public record CopySource(Image image, Relation relation, ImageStatus status) {
     return state
         .image(imageId)
         .filter(image -> image.region().equals(region))
-        .flatMap(
-            image ->
-                state
-                    .images()
-                    .relation(account, image)
-                    .map(
-                        relation ->
-                            new CopySource(image, relation, ImageStatusResolver.of(state, image))));
+        .flatMap(image ->
+            state
+                .images()
+                .relation(account, image)
+                .map(relation ->
+                    new CopySource(image, relation, ImageStatusResolver.of(state, image))));
   }
 
   /** Whether the image can be copied: it is available, and not deprecated. */

@@ -41,18 +41,15 @@ record CopyVersionResolver(
     boolean isOwn = source.account().equals(account);
     String sourceName = source.version().nameId().name();
     if (options.contains(CopyOption.ALWAYS_NEW_IMAGE)) {
-      return name.map(
-          requestedName ->
-              isOwn && requestedName.equals(sourceName)
-                  ? requireAbsentInRegion(field, source.version(), region)
-                  : VersionNumbering.unusedIn(
-                      state, versionUnderName(requestedName, source), region));
+      return name.map(requestedName ->
+          isOwn && requestedName.equals(sourceName)
+              ? requireAbsentInRegion(field, source.version(), region)
+              : VersionNumbering.unusedIn(state, versionUnderName(requestedName, source), region));
     }
     if (isOwn
-        && name.filter(
-                requestedName ->
-                    !requestedName.equals(sourceName)
-                        && !requestedName.equals(source.attributes().name()))
+        && name.filter(requestedName ->
+                !requestedName.equals(sourceName)
+                    && !requestedName.equals(source.attributes().name()))
             .isEmpty()) {
       return Optional.of(source.version());
     }
@@ -73,10 +70,9 @@ record CopyVersionResolver(
     if (versions.find(version.number()).isEmpty()) {
       source
           .build(state)
-          .ifPresent(
-              build ->
-                  ImportRequestValidator.requireNotWithdrawn(
-                      state, versions.id(), field + ".name", build));
+          .ifPresent(build ->
+              ImportRequestValidator.requireNotWithdrawn(
+                  state, versions.id(), field + ".name", build));
       BootFacts.ofNewest(versions)
           .ifPresent(previous -> requireBootFactsPreserved(field, source, previous));
       Optional<String> conflict = NextVersionValidator.contentConflict(versions, source);

@@ -76,20 +76,17 @@ public record DeltaBaseSelector(ClusterState state) {
     return copy.source()
         .map(SourceSnapshot::region)
         .filter(source -> !source.equals(target.region()) && target.transfer() != TransferMode.FULL)
-        .map(
-            source ->
-                incomingDisk(
-                    target, position, copy, candidate -> maySearch(target, source, candidate)))
+        .map(source ->
+            incomingDisk(target, position, copy, candidate -> maySearch(target, source, candidate)))
         .flatMap(this::selectForCopy)
         .map(Snapshot::snapshotId);
   }
 
   private Optional<Snapshot> selectForCopy(IncomingDisk disk) {
     return identicalDisks(disk)
-        .filter(
-            candidate ->
-                disk.senderMayRead().test(candidate)
-                    || importerMayRead(disk.account(), disk.versions(), candidate).orElse(false))
+        .filter(candidate ->
+            disk.senderMayRead().test(candidate)
+                || importerMayRead(disk.account(), disk.versions(), candidate).orElse(false))
         .findFirst()
         .or(() -> mostSimilar(disk));
   }
@@ -104,17 +101,14 @@ public record DeltaBaseSelector(ClusterState state) {
     return versions.stream()
         .reduce((copy, source) -> source)
         .flatMap(source -> Version.of(state, source).importer())
-        .map(
-            importer ->
-                Stream.concat(
-                        Stream.of(disk), state.health().copiesOf(disk, Snapshot.Status.AVAILABLE))
-                    .flatMap(copy -> visibleImages(account, copy.snapshotId()))
-                    .anyMatch(
-                        image ->
-                            state
-                                .account(account)
-                                .filter(owner -> owner.covers(importer.accessKeyId(), image))
-                                .isPresent()));
+        .map(importer ->
+            Stream.concat(Stream.of(disk), state.health().copiesOf(disk, Snapshot.Status.AVAILABLE))
+                .flatMap(copy -> visibleImages(account, copy.snapshotId()))
+                .anyMatch(image ->
+                    state
+                        .account(account)
+                        .filter(owner -> owner.covers(importer.accessKeyId(), image))
+                        .isPresent()));
   }
 
   /**
@@ -173,15 +167,14 @@ public record DeltaBaseSelector(ClusterState state) {
             .distinct()
             .toList();
     return IntStream.range(0, sources.size())
-        .mapToObj(
-            i ->
-                new IncomingDisk(
-                    account,
-                    targetRegion,
-                    versions,
-                    i,
-                    sources.get(i),
-                    candidate -> maySearch(account, versions, sender, candidate)))
+        .mapToObj(i ->
+            new IncomingDisk(
+                account,
+                targetRegion,
+                versions,
+                i,
+                sources.get(i),
+                candidate -> maySearch(account, versions, sender, candidate)))
         .flatMap(disk -> selectForCopy(disk).stream())
         .map(Snapshot::snapshotId)
         .toList();
@@ -239,18 +232,15 @@ public record DeltaBaseSelector(ClusterState state) {
   public Optional<BaseJson> describe(AccountId account, SnapshotId base) {
     return visibleImages(account, base)
         .findFirst()
-        .map(
-            image ->
-                new BaseJson(
-                    image.imageId().value(),
-                    (image.account().equals(account) ? "" : image.account() + "/")
-                        + image.version()))
-        .or(
-            () ->
-                state
-                    .snapshot(base)
-                    .filter(disk -> disk.account().equals(account))
-                    .map(disk -> new BaseJson(base.value(), base.value())));
+        .map(image ->
+            new BaseJson(
+                image.imageId().value(),
+                (image.account().equals(account) ? "" : image.account() + "/") + image.version()))
+        .or(() ->
+            state
+                .snapshot(base)
+                .filter(disk -> disk.account().equals(account))
+                .map(disk -> new BaseJson(base.value(), base.value())));
   }
 
   /** Returns the account's own and shared images that contain this disk. */
@@ -264,10 +254,9 @@ public record DeltaBaseSelector(ClusterState state) {
     return state
         .similarity()
         .equalIn(disk.account(), disk.target(), disk.content())
-        .filter(
-            candidate ->
-                candidate.account().equals(disk.account())
-                    || visibleImages(disk.account(), candidate.snapshotId()).findAny().isPresent())
+        .filter(candidate ->
+            candidate.account().equals(disk.account())
+                || visibleImages(disk.account(), candidate.snapshotId()).findAny().isPresent())
         .filter(candidate -> isUsable(candidate, disk));
   }
 
@@ -281,9 +270,8 @@ public record DeltaBaseSelector(ClusterState state) {
                 ? snapshotsWithSameName(disk)
                 : disk.versions().stream()
                     .flatMap(version -> disksOfNearestVersions(disk, version)))
-            .filter(
-                candidate ->
-                    candidate.account().equals(disk.account()) && isUsable(candidate, disk))
+            .filter(candidate ->
+                candidate.account().equals(disk.account()) && isUsable(candidate, disk))
             .findFirst();
     Optional<Snapshot> best = sameNameBase;
     double bestSimilarity =
@@ -312,12 +300,10 @@ public record DeltaBaseSelector(ClusterState state) {
     long pages = state.segments().plainBytes(candidate.snapshotId()) / PageHasher.PAGE_BYTES + 1;
     return disk.content()
         .sketch()
-        .flatMap(
-            sketch ->
-                candidate
-                    .sketch()
-                    .map(
-                        claimedSketch -> sketch.sharedFraction(claimedSketch.withMaxPages(pages))));
+        .flatMap(sketch ->
+            candidate
+                .sketch()
+                .map(claimedSketch -> sketch.sharedFraction(claimedSketch.withMaxPages(pages))));
   }
 
   private Stream<Snapshot> snapshotsWithSameName(IncomingDisk disk) {

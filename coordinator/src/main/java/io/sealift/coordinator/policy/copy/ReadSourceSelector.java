@@ -48,11 +48,10 @@ public final class ReadSourceSelector {
                 .source()
                 .flatMap(origin -> imageAtHub(state, image).or(() -> state.image(origin.imageId())))
                 .filter(origin -> state.images().relation(image.account(), origin).isPresent())
-                .filter(
-                    origin ->
-                        image.isBeingCreated()
-                            || !Hold.on(state, image.imageId()).isEmpty()
-                            || mayRead.test(origin))
+                .filter(origin ->
+                    image.isBeingCreated()
+                        || !Hold.on(state, image.imageId()).isEmpty()
+                        || mayRead.test(origin))
                 .orElse(image);
     requireEnabledKey(state, source);
     Optional<UnusableReason> outage = UnusableReason.ofRegion(state, source.region());
@@ -139,12 +138,11 @@ public final class ReadSourceSelector {
     return state
         .target(new TargetId(image.jobId(), image.region()))
         .flatMap(TargetCopy::hubCopy)
-        .flatMap(
-            copy ->
-                copy.images().stream()
-                    .flatMap(id -> state.image(id).stream())
-                    .filter(other -> other.snapshots().equals(copy.disks()))
-                    .findFirst());
+        .flatMap(copy ->
+            copy.images().stream()
+                .flatMap(id -> state.image(id).stream())
+                .filter(other -> other.snapshots().equals(copy.disks()))
+                .findFirst());
   }
 
   /**

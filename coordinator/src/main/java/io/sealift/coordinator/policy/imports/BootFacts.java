@@ -41,13 +41,12 @@ public record BootFacts(VersionId version, Traits traits) {
   private static Optional<BootFacts> ofFirstFinished(
       ImageVersions imageVersions, Stream<Version> versions) {
     return versions
-        .flatMap(
-            version ->
-                imageVersions
-                    .images(version.id())
-                    .filter(Image::isFinished)
-                    .min(Comparator.comparing(Image::createdAt))
-                    .stream())
+        .flatMap(version ->
+            imageVersions
+                .images(version.id())
+                .filter(Image::isFinished)
+                .min(Comparator.comparing(Image::createdAt))
+                .stream())
         .findFirst()
         .map(image -> of(imageVersions.state(), image));
   }

@@ -46,10 +46,9 @@ final class BootFactsResolver {
   void requireCompatibleBootMode(Optional<BootFacts> previous) {
     boolean wasAllowed =
         previous
-            .filter(
-                facts ->
-                    requested.bootMode().equals(facts.traits().bootMode())
-                        && hasSame(BootFindings::onlyFirmware, facts))
+            .filter(facts ->
+                requested.bootMode().equals(facts.traits().bootMode())
+                    && hasSame(BootFindings::onlyFirmware, facts))
             .isPresent();
     Optional<Firmware> requiredFirmware = onlyFirmware(requested).filter(any -> !wasAllowed);
     if (requiredFirmware.isPresent()
@@ -159,48 +158,38 @@ final class BootFactsResolver {
     Traits inherited = requested.inheriting(other.traits());
     String contrast = "but %s boots by %s".formatted(other.version(), other.firmware());
     return onlyFirmware(inherited)
-        .filter(
-            requiredFirmware ->
-                requiredFirmware != other.firmware() && !hasSame(BootFindings::onlyFirmware, other))
-        .map(
-            requiredFirmware ->
-                "the disk can boot only by %s, %s; to change the boot mode, add %s"
-                    .formatted(requiredFirmware, contrast, bootModeOption(requiredFirmware)))
-        .or(
-            () ->
-                ovaDiskConflict(inherited)
-                    .filter(any -> !hasSame(BootFindings::ovaFirmware, other)))
-        .or(
-            () ->
-                findings
-                    .ovaFirmware()
-                    .filter(
-                        stated ->
-                            stated != other.firmware()
-                                && !hasSame(BootFindings::ovaFirmware, other))
-                    .map(
-                        stated ->
-                            "the OVA states %s, %s; add %s, or %s"
-                                .formatted(
-                                    stated,
-                                    contrast,
-                                    bootModeOption(stated),
-                                    bootModeOption(other.firmware()))));
+        .filter(requiredFirmware ->
+            requiredFirmware != other.firmware() && !hasSame(BootFindings::onlyFirmware, other))
+        .map(requiredFirmware ->
+            "the disk can boot only by %s, %s; to change the boot mode, add %s"
+                .formatted(requiredFirmware, contrast, bootModeOption(requiredFirmware)))
+        .or(() ->
+            ovaDiskConflict(inherited).filter(any -> !hasSame(BootFindings::ovaFirmware, other)))
+        .or(() ->
+            findings
+                .ovaFirmware()
+                .filter(stated ->
+                    stated != other.firmware() && !hasSame(BootFindings::ovaFirmware, other))
+                .map(stated ->
+                    "the OVA states %s, %s; add %s, or %s"
+                        .formatted(
+                            stated,
+                            contrast,
+                            bootModeOption(stated),
+                            bootModeOption(other.firmware()))));
   }
 
   private Optional<String> ovaDiskConflict(Traits traits) {
     return onlyFirmware(traits)
-        .filter(
-            requiredFirmware ->
-                requested.bootMode().isEmpty()
-                    && findings.ovaFirmware().orElse(requiredFirmware) != requiredFirmware)
-        .map(
-            requiredFirmware ->
-                "the OVA states %s, but its disk can boot only by %s; add %s"
-                    .formatted(
-                        findings.ovaFirmware().orElseThrow(),
-                        requiredFirmware,
-                        bootModeOption(requiredFirmware)));
+        .filter(requiredFirmware ->
+            requested.bootMode().isEmpty()
+                && findings.ovaFirmware().orElse(requiredFirmware) != requiredFirmware)
+        .map(requiredFirmware ->
+            "the OVA states %s, but its disk can boot only by %s; add %s"
+                .formatted(
+                    findings.ovaFirmware().orElseThrow(),
+                    requiredFirmware,
+                    bootModeOption(requiredFirmware)));
   }
 
   /**
@@ -217,14 +206,13 @@ final class BootFactsResolver {
         .filter(isWindows -> requested.platform().isEmpty() && isWindows != other.isWindows())
         .filter(any -> !hasSame(BootFactsResolver::isWindows, other))
         .map(isWindows -> isWindows ? WINDOWS : "Linux")
-        .map(
-            platform ->
-                "%s %s, but the platform of %s is %s; to change it, add --platform %2$s"
-                    .formatted(
-                        platformEvidence(),
-                        platform,
-                        other.version(),
-                        other.traits().platform().orElse(Build.DEFAULT_PLATFORM)));
+        .map(platform ->
+            "%s %s, but the platform of %s is %s; to change it, add --platform %2$s"
+                .formatted(
+                    platformEvidence(),
+                    platform,
+                    other.version(),
+                    other.traits().platform().orElse(Build.DEFAULT_PLATFORM)));
   }
 
   private static Optional<Boolean> isWindows(BootFindings findings) {
@@ -251,10 +239,9 @@ final class BootFactsResolver {
     return findings
         .onlyFirmware()
         .filter(any -> !request.allows(DiskCheck.FIRMWARE) || traits.bootMode().isEmpty())
-        .filter(
-            requiredFirmware ->
-                requiredFirmware == Firmware.UEFI
-                    || Traits.defaultBootMode(traits.architecture()).isEmpty());
+        .filter(requiredFirmware ->
+            requiredFirmware == Firmware.UEFI
+                || Traits.defaultBootMode(traits.architecture()).isEmpty());
   }
 
   private static void refuseIfPresent(Optional<String> conflict) {

@@ -175,11 +175,10 @@ public record ImportRequestValidator(ClusterState state, AccountId account) {
     return request
         .keyId()
         .map(id -> lookup.requireEncryptingKey("keyId", region, id))
-        .or(
-            () ->
-                request
-                    .encrypt()
-                    .map(encrypt -> encrypt ? KeyReference.SERVICE : KeyReference.DEFAULT));
+        .or(() ->
+            request
+                .encrypt()
+                .map(encrypt -> encrypt ? KeyReference.SERVICE : KeyReference.DEFAULT));
   }
 
   /**
@@ -194,9 +193,8 @@ public record ImportRequestValidator(ClusterState state, AccountId account) {
     return seed.flatMap(SeedImport::replaced)
         .filter(Image::isBeingCreated)
         .map(Image::keyReference)
-        .or(
-            () ->
-                lookup.ruleKey("keyId", new ImageNameId(lookup.account(), request.name()), region))
+        .or(() ->
+            lookup.ruleKey("keyId", new ImageNameId(lookup.account(), request.name()), region))
         .or(() -> seed.flatMap(SeedImport::replaced).map(Image::keyReference))
         .orElse(
             seed.filter(seedImport -> seedImport.original().isEncrypted()).isPresent()
@@ -211,7 +209,7 @@ public record ImportRequestValidator(ClusterState state, AccountId account) {
 
     for (int i = 0; i < disks.size(); i++) {
       try {
-        var unused = SnapshotGeometry.ofSize(disks.get(i).sizeBytes());
+        var _ = SnapshotGeometry.ofSize(disks.get(i).sizeBytes());
       } catch (IllegalArgumentException e) {
         throw RefusedException.invalid(
             "disks[%d].sizeBytes".formatted(i), String.valueOf(e.getMessage()));

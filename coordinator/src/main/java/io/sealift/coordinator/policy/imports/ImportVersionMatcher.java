@@ -101,13 +101,12 @@ public final class ImportVersionMatcher {
     return seed.map(ImportVersionMatch::ofSeed)
         .or(() -> matchExistingVersion(matchingVersion.get()))
         .map(match -> match.withNotice(olderVersionNotice(matchingVersion.get())))
-        .orElseGet(
-            () ->
-                ImportVersionMatch.of(Outcome.NEW_VERSION)
-                    .withNotice(
-                        Optional.of(
-                            "this build equals %s, but this access key cannot copy it, so a new version is imported"
-                                .formatted(matchingVersion.get()))));
+        .orElseGet(() ->
+            ImportVersionMatch.of(Outcome.NEW_VERSION)
+                .withNotice(
+                    Optional.of(
+                        "this build equals %s, but this access key cannot copy it, so a new version is imported"
+                            .formatted(matchingVersion.get()))));
   }
 
   /**
@@ -120,18 +119,12 @@ public final class ImportVersionMatcher {
       return ImportVersionMatch.of(Outcome.DISKS_NEEDED);
     }
     Optional<Build> build = request.digest().or(this::digestOfSameFile).map(request::build);
-    build.ifPresent(
-        requestedBuild ->
-            ImportRequestValidator.requireNotWithdrawn(
-                state, versions.id(), "name", requestedBuild));
+    build.ifPresent(requestedBuild ->
+        ImportRequestValidator.requireNotWithdrawn(state, versions.id(), "name", requestedBuild));
     return build
         .flatMap(this::findVersionWithBuild)
-        .filter(
-            version ->
-                versions
-                    .in(version, region)
-                    .filter(ImportVersionMatcher::isRunningImport)
-                    .isEmpty())
+        .filter(version ->
+            versions.in(version, region).filter(ImportVersionMatcher::isRunningImport).isEmpty())
         .flatMap(this::matchExistingVersion)
         .orElse(ImportVersionMatch.of(Outcome.DISKS_NEEDED));
   }
@@ -155,10 +148,9 @@ public final class ImportVersionMatcher {
     return previousFile.checksum().isPresent()
         && request
             .importedFrom()
-            .filter(
-                file ->
-                    file.checksum().equals(previousFile.checksum())
-                        && file.readAs().equals(previousFile.readAs()))
+            .filter(file ->
+                file.checksum().equals(previousFile.checksum())
+                    && file.readAs().equals(previousFile.readAs()))
             .isPresent();
   }
 
@@ -173,11 +165,10 @@ public final class ImportVersionMatcher {
         .flatMap(versions::find)
         .map(Version::id)
         .filter(version -> !versions.duplicates().containsKey(version))
-        .filter(
-            version ->
-                SeedImport.originals(versions, version)
-                    .filter(image -> !DigestMismatch.isReportedByOwner(state, image))
-                    .anyMatch(image -> isBuildOf(image, requestedBuild)));
+        .filter(version ->
+            SeedImport.originals(versions, version)
+                .filter(image -> !DigestMismatch.isReportedByOwner(state, image))
+                .anyMatch(image -> isBuildOf(image, requestedBuild)));
   }
 
   /**
@@ -199,19 +190,18 @@ public final class ImportVersionMatcher {
         .takeWhile(version -> version.number() >= minVersionNumber)
         .filter(versions::isFinished)
         .map(Version::id)
-        .filter(
-            version ->
-                versions
-                    .images(version)
-                    .filter(versions::isUsable)
-                    .filter(image -> !DigestMismatch.isReportedByOwner(state, image))
-                    .anyMatch(image -> isBuildOf(image, requestedBuild)))
+        .filter(version ->
+            versions
+                .images(version)
+                .filter(versions::isUsable)
+                .filter(image -> !DigestMismatch.isReportedByOwner(state, image))
+                .anyMatch(image -> isBuildOf(image, requestedBuild)))
         // Prefer a version that the region has, then the oldest. A newer one might only claim this
         // digest. If we seeded it, a repair would send the real data to the forger's region.
         .min(
             Comparator.<VersionId, Boolean>comparing(
                     version -> versions.in(version, region).filter(Image::isFinished).isEmpty())
-                .thenComparing(VersionId::number));
+                .thenComparingInt(VersionId::number));
   }
 
   /**
@@ -240,11 +230,9 @@ public final class ImportVersionMatcher {
     return image
         .build(state)
         .filter(requestedBuild::matches)
-        .filter(
-            build ->
-                !Version.of(state, image.version()).has(Version.Status.UNSIGNED)
-                    || build.isSameAs(
-                        validator.newTraits(request).buildOf(requestedBuild.digest())))
+        .filter(build ->
+            !Version.of(state, image.version()).has(Version.Status.UNSIGNED)
+                || build.isSameAs(validator.newTraits(request).buildOf(requestedBuild.digest())))
         .isPresent();
   }
 
@@ -281,13 +269,12 @@ public final class ImportVersionMatcher {
             Comparator.<Image, Boolean>comparing(image -> !image.region().equals(region))
                 .thenComparing(image -> !versions.isUsable(image))
                 .thenComparing(image -> RegionAbsence.of(state, image.region()).isPresent()))
-        .map(
-            image ->
-                ImportVersionMatch.of(
-                    image.region().equals(region) && hasRequestedKey(image)
-                        ? Outcome.UP_TO_DATE
-                        : Outcome.COPIES,
-                    image));
+        .map(image ->
+            ImportVersionMatch.of(
+                image.region().equals(region) && hasRequestedKey(image)
+                    ? Outcome.UP_TO_DATE
+                    : Outcome.COPIES,
+                image));
   }
 
   /** Returns the version's complete images in the access key's scope. Includes offline regions. */
@@ -326,10 +313,9 @@ public final class ImportVersionMatcher {
     return newestFinished()
         .map(Version::id)
         .filter(newest -> newest.number() > matchingVersion.number())
-        .map(
-            newest ->
-                "this build equals an older version, %s; to make it the newest one, import it where %s was imported"
-                    .formatted(matchingVersion, newest));
+        .map(newest ->
+            "this build equals an older version, %s; to make it the newest one, import it where %s was imported"
+                .formatted(matchingVersion, newest));
   }
 
   /**

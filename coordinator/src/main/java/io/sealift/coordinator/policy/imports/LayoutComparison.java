@@ -50,11 +50,10 @@ record LayoutComparison(DiskLayout layout, DiskLayout previous, VersionId versio
         layout.volumes().stream().map(size).sorted(Comparator.reverseOrder()).toList();
     return IntStream.range(0, oldSizes.size())
         .filter(rank -> oldSizes.get(rank) >= minSize)
-        .anyMatch(
-            rank ->
-                rank >= sizes.size()
-                    || sizes.get(rank) * NextVersionValidator.SUSPICIOUS_SHRINK_FACTOR
-                        < oldSizes.get(rank));
+        .anyMatch(rank ->
+            rank >= sizes.size()
+                || sizes.get(rank) * NextVersionValidator.SUSPICIOUS_SHRINK_FACTOR
+                    < oldSizes.get(rank));
   }
 
   boolean changesPlatform() {

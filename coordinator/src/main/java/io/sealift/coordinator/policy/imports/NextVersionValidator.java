@@ -78,14 +78,12 @@ public record NextVersionValidator(ImageVersions versions, ImportRequest request
               .formatted(conflict.get().evidence, request.optionThatAllows(conflict.get().check)));
     }
     return layout
-        .filter(
-            any ->
-                content.equals(Optional.of(DiskContent.SYSTEM))
-                    && facts.orElseThrow().layout().isEmpty())
-        .map(
-            any ->
-                "not checked: the partitions cannot be compared with %s, which was not imported by release 0.3.0 or later"
-                    .formatted(previous.get().version()));
+        .filter(any ->
+            content.equals(Optional.of(DiskContent.SYSTEM))
+                && facts.orElseThrow().layout().isEmpty())
+        .map(any ->
+            "not checked: the partitions cannot be compared with %s, which was not imported by release 0.3.0 or later"
+                .formatted(previous.get().version()));
   }
 
   private Optional<String> detectedArchitecture() {
@@ -103,9 +101,8 @@ public record NextVersionValidator(ImageVersions versions, ImportRequest request
     return previous
         .traits()
         .findings()
-        .filter(
-            findings ->
-                findings.processor().equals(request.findings().flatMap(BootFindings::processor)))
+        .filter(findings ->
+            findings.processor().equals(request.findings().flatMap(BootFindings::processor)))
         .isPresent();
   }
 
@@ -202,17 +199,16 @@ public record NextVersionValidator(ImageVersions versions, ImportRequest request
     ClusterState state = versions.state();
     Traits traits = BootFacts.of(state, source).traits();
     return previousImage(versions).stream()
-        .flatMap(
-            previous ->
-                Stream.concat(
-                    contentConflicts(
-                        state,
-                        traits.content(),
-                        sketch(state, source),
-                        source.snapshots().size(),
-                        previous),
-                    layoutConflicts(
-                        traits.findings(), traits.bootMode(), BootFacts.of(state, previous))))
+        .flatMap(previous ->
+            Stream.concat(
+                contentConflicts(
+                    state,
+                    traits.content(),
+                    sketch(state, source),
+                    source.snapshots().size(),
+                    previous),
+                layoutConflicts(
+                    traits.findings(), traits.bootMode(), BootFacts.of(state, previous))))
         .map(Conflict::evidence)
         .findFirst();
   }
@@ -289,13 +285,12 @@ public record NextVersionValidator(ImageVersions versions, ImportRequest request
         .flatMap(content -> previousImage(versions))
         .filter(image -> versions.images(image.version()).anyMatch(isInScope))
         .flatMap(image -> sketch(versions.state(), image))
-        .flatMap(
-            oldSketch ->
-                request
-                    .disks()
-                    .get(0)
-                    .sketch()
-                    .map(newSketch -> (int) (100 * newSketch.sharedFraction(oldSketch))));
+        .flatMap(oldSketch ->
+            request
+                .disks()
+                .get(0)
+                .sketch()
+                .map(newSketch -> (int) (100 * newSketch.sharedFraction(oldSketch))));
   }
 
   /** Ignores a withdrawn version, because that may have been the mistaken build. */

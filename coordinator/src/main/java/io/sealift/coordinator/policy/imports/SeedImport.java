@@ -47,9 +47,8 @@ public record SeedImport(Image original, Optional<Image> replaced) {
             || versions
                 .rule()
                 .map(rule -> RetainedVersions.of(versions, rule))
-                .filter(
-                    retained ->
-                        retained.wanted().contains(version) && retained.wants(version, region))
+                .filter(retained ->
+                    retained.wanted().contains(version) && retained.wants(version, region))
                 .isPresent();
     return originals(versions, version)
         .filter(image -> isWanted || isInScope.test(image))

@@ -27,7 +27,7 @@ public record PilotVersion(ImageVersions versions, ReplicationRule rule, Version
   /** Empty if the rule has no pilots, or no version is ready. */
   public static Optional<PilotVersion> of(ImageVersions versions, ReplicationRule rule) {
     return rule.pilots()
-        .flatMap(unused -> versions.ready())
+        .flatMap(_ -> versions.ready())
         .map(ready -> new PilotVersion(versions, rule, ready));
   }
 
@@ -37,11 +37,11 @@ public record PilotVersion(ImageVersions versions, ReplicationRule rule, Version
     Instant start =
         version
             .pilotSince()
-            .filter(unused -> versions.pilots().containsAll(rule.pilotRegions()))
+            .filter(_ -> versions.pilots().containsAll(rule.pilotRegions()))
             .map(since -> ClockReading.timeOfDay(versions.state(), since))
             .orElse(now);
     return rule.releaseAfterSeconds()
-        .filter(unused -> !UnconfirmedImageName.isHeld(versions.state(), versions.id()))
+        .filter(_ -> !UnconfirmedImageName.isHeld(versions.state(), versions.id()))
         .map(start::plusSeconds);
   }
 

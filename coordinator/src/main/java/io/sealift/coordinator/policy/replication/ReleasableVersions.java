@@ -25,9 +25,8 @@ public record ReleasableVersions(ImageVersions versions, ReplicationRule rule) {
         .newestFirst()
         .takeWhile(version -> !versions.isReleased(version))
         .filter(version -> !version.has(Status.WITHDRAWN) && !version.has(Status.SKIPPED))
-        .filter(
-            version ->
-                versions.isAcceptedBy(rule, version) && versions.isComplete(version.id(), awaited))
+        .filter(version ->
+            versions.isAcceptedBy(rule, version) && versions.isComplete(version.id(), awaited))
         .toList();
   }
 

@@ -132,11 +132,10 @@ public record ReplicationPlanner(
           new Blocked(unjoined.get() + " has not joined yet; releases leave it out", false));
     }
     return longestAbsence(region)
-        .map(
-            absence ->
-                new Blocked(
-                    describeAbsence(absence, region) + describeEffectOnReleases(version, region),
-                    false));
+        .map(absence ->
+            new Blocked(
+                describeAbsence(absence, region) + describeEffectOnReleases(version, region),
+                false));
   }
 
   private Optional<RegionAbsence> longestAbsence(RegionId region) {
@@ -179,11 +178,8 @@ public record ReplicationPlanner(
         versions
             .in(version, region)
             .flatMap(image -> Uplink.of(state(), new TargetId(image.jobId(), region)))
-            .flatMap(
-                uplink ->
-                    uplink
-                        .whyOff(now)
-                        .filter(reason -> uplink.calendar().nextChange(now).isEmpty()));
+            .flatMap(uplink ->
+                uplink.whyOff(now).filter(reason -> uplink.calendar().nextChange(now).isEmpty()));
     var receiveOffReason =
         calendar.receiveOffReason(region, now).filter(reason -> calendar.nextChange(now).isEmpty());
     return receiveOffReason.or(() -> sendOffReason).map(reason -> new Blocked(reason, false));
@@ -198,13 +194,12 @@ public record ReplicationPlanner(
     return longestAbsence(region)
         .map(absence -> new Blocked(describeAbsence(absence, region), false))
         .or(() -> bandwidthBlocker(version, region))
-        .or(
-            () ->
-                lastCopy.isPresent() && status(version, region) instanceof Blocked failed
-                    ? Optional.of(failed)
-                    : lastCopy
-                        .filter(copy -> copy.tries() > 1)
-                        .map(copy -> new Blocked("its copy has failed, and runs again", false)));
+        .or(() ->
+            lastCopy.isPresent() && status(version, region) instanceof Blocked failed
+                ? Optional.of(failed)
+                : lastCopy
+                    .filter(copy -> copy.tries() > 1)
+                    .map(copy -> new Blocked("its copy has failed, and runs again", false)));
   }
 
   public ReplicaStatus status(VersionId version, RegionId region) {
@@ -321,10 +316,9 @@ public record ReplicationPlanner(
   private Stream<Image> usableImages(VersionId version) {
     return versions
         .images(version)
-        .filter(
-            image ->
-                versions.isUsable(image)
-                    && ImageStatusResolver.of(state(), image) == ImageStatus.AVAILABLE);
+        .filter(image ->
+            versions.isUsable(image)
+                && ImageStatusResolver.of(state(), image) == ImageStatus.AVAILABLE);
   }
 
   /**
@@ -344,10 +338,9 @@ public record ReplicationPlanner(
           usableImages(version).findAny().isPresent()
               || versions
                   .images(version)
-                  .anyMatch(
-                      image ->
-                          Restore.awaitsComparison(state(), image.region())
-                              || ImageStatusResolver.of(state(), image) == ImageStatus.UNREACHABLE);
+                  .anyMatch(image ->
+                      Restore.awaitsComparison(state(), image.region())
+                          || ImageStatusResolver.of(state(), image) == ImageStatus.UNREACHABLE);
       return new Blocked(
           mayReturn ? "no region that has it can be reached" : "no region has a usable copy of it",
           !mayReturn);
@@ -363,7 +356,7 @@ public record ReplicationPlanner(
                 lostImageKey -> !rule.covers(region) && !lostImageKey.equals(KeyReference.DEFAULT));
     CopyTargetRequest target =
         CopyTargetRequest.to(region)
-            .withEncrypt(key.map(unused -> true))
+            .withEncrypt(key.map(_ -> true))
             .withKeyId(key.filter(KeyReference::isCustomerKey).map(KeyReference::value));
     CopyRequest request =
         CopyRequest.of("rule", source.region().value(), List.of(target))

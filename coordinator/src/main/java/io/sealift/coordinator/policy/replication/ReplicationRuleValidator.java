@@ -70,10 +70,8 @@ public record ReplicationRuleValidator(
     }
     ruleWithNewRegions
         .regions(state.regions())
-        .forEach(
-            region ->
-                requireHubCovered(
-                    reference.versions(), region, ruleWithNewRegions::covers, request));
+        .forEach(region ->
+            requireHubCovered(reference.versions(), region, ruleWithNewRegions::covers, request));
     Optional<ReplicationRule.Pilots> pilots = resolvePilots(request, ruleWithNewRegions);
     ReplicationRule rule =
         new ReplicationRule(
@@ -114,10 +112,9 @@ public record ReplicationRuleValidator(
     // Keep the old targets unless the request replaces them. If the rule now covers all regions,
     // still keep the targets that have a chosen encryption key.
     oldRule.targets().stream()
-        .filter(
-            oldTarget ->
-                !replacesRegions
-                    || (allRegions && !oldTarget.keyReference().equals(KeyReference.DEFAULT)))
+        .filter(oldTarget ->
+            !replacesRegions
+                || (allRegions && !oldTarget.keyReference().equals(KeyReference.DEFAULT)))
         .forEach(oldTarget -> targets.putIfAbsent(oldTarget.region(), oldTarget));
     if (!allRegions) {
       optional.forEach(
@@ -228,16 +225,13 @@ public record ReplicationRuleValidator(
         RegionSettings.of(state, region)
             .via()
             .filter(isCovered.negate())
-            .filter(
-                hub ->
-                    versions
-                        .newestFirst()
-                        .limit(1)
-                        .flatMap(version -> versions.images(version.id()))
-                        .noneMatch(
-                            image ->
-                                image.source().isEmpty()
-                                    && List.of(hub, region).contains(image.region())));
+            .filter(hub ->
+                versions
+                    .newestFirst()
+                    .limit(1)
+                    .flatMap(version -> versions.images(version.id()))
+                    .noneMatch(image ->
+                        image.source().isEmpty() && List.of(hub, region).contains(image.region())));
     if (uncoveredHub.isPresent()) {
       if (request.remove().orElse(List.of()).contains(uncoveredHub.get().value())) {
         throw RefusedException.invalid(
@@ -267,13 +261,12 @@ public record ReplicationRuleValidator(
           requestedTargets
               .get(i)
               .keyId()
-              .map(
-                  requestedKey ->
-                      List.of(oldKey.value(), KeyDisplayNames.nameOf(state, oldKey))
-                              .contains(requestedKey)
-                          ? oldKey
-                          : new AccountScopedLookup(state, account)
-                              .requireKey(field + ".keyId", region, requestedKey))
+              .map(requestedKey ->
+                  List.of(oldKey.value(), KeyDisplayNames.nameOf(state, oldKey))
+                          .contains(requestedKey)
+                      ? oldKey
+                      : new AccountScopedLookup(state, account)
+                          .requireKey(field + ".keyId", region, requestedKey))
               .orElse(oldKey);
       if (targets.put(region, new Target(region, key)) != null) {
         throw RefusedException.invalid(field + ".region", region + " is named twice");
@@ -293,11 +286,10 @@ public record ReplicationRuleValidator(
 
   private Map<RegionId, Integer> parseKeepIn(Map<String, Integer> requestedCounts) {
     Map<RegionId, Integer> keepByRegion = new TreeMap<>();
-    requestedCounts.forEach(
-        (region, keep) -> {
-          requireCount("keepIn", keep);
-          keepByRegion.put(RequestFieldValidator.region("keepIn", region, state.regions()), keep);
-        });
+    requestedCounts.forEach((region, keep) -> {
+      requireCount("keepIn", keep);
+      keepByRegion.put(RequestFieldValidator.region("keepIn", region, state.regions()), keep);
+    });
     return keepByRegion;
   }
 

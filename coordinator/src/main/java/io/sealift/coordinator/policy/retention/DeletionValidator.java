@@ -151,11 +151,9 @@ public final class DeletionValidator {
     }
     lookup
         .runningCopyOf(id, Optional.empty())
-        .ifPresent(
-            copy -> {
-              throw new RefusedException(
-                  RefusalReason.IMAGE_BEING_COPIED, "imageId", id, copy.jobId());
-            });
+        .ifPresent(copy -> {
+          throw new RefusedException(RefusalReason.IMAGE_BEING_COPIED, "imageId", id, copy.jobId());
+        });
 
     // Only a share of this version or image prevents the deletion. A share of the whole name does
     // not, because retention could then never delete anything.
@@ -202,10 +200,9 @@ public final class DeletionValidator {
     Snapshot snapshot = lookup.requireSnapshot(id);
     state.images().usingSnapshot(snapshot.snapshotId()).stream()
         .findFirst()
-        .ifPresent(
-            image -> {
-              throw new RefusedException(RefusalReason.SNAPSHOT_USED, "snapshotId", image);
-            });
+        .ifPresent(image -> {
+          throw new RefusedException(RefusalReason.SNAPSHOT_USED, "snapshotId", image);
+        });
     lookup.requireNotCopied("snapshotId", snapshot.snapshotId());
     return snapshot;
   }

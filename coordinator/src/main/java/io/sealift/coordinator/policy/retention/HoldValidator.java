@@ -162,9 +162,8 @@ public final class HoldValidator {
         .counts()
         .heldImages(image.account())
         .flatMap(id -> state.image(id).stream())
-        .filter(
-            heldImage ->
-                heldImage.imageId().equals(image.imageId()) || substitutesFor(image, heldImage))
+        .filter(heldImage ->
+            heldImage.imageId().equals(image.imageId()) || substitutesFor(image, heldImage))
         .flatMap(heldImage -> Hold.on(state, heldImage.imageId()).stream())
         .toList();
   }

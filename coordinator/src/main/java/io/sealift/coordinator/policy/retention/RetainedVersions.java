@@ -82,11 +82,10 @@ public record RetainedVersions(
     int oldestCountedNumber =
         imageVersions
             .newestFirst()
-            .filter(
-                version ->
-                    imageVersions.isReleased(version)
-                        && isUsable(imageVersions, version)
-                        && version.isTrusted())
+            .filter(version ->
+                imageVersions.isReleased(version)
+                    && isUsable(imageVersions, version)
+                    && version.isTrusted())
             .skip(maxKeep - 1L)
             .findFirst()
             .map(Version::number)
@@ -118,10 +117,8 @@ public record RetainedVersions(
     Map<Optional<Integer>, RetentionSets> setsByKeepCount = new HashMap<>();
     Stream.concat(Stream.of(rule.keep()), rule.keepIn().values().stream().map(Optional::of))
         .distinct()
-        .forEach(
-            keep ->
-                setsByKeepCount.put(
-                    keep, computeSets(versions, rule, keep, newestFirst, isReleased)));
+        .forEach(keep ->
+            setsByKeepCount.put(keep, computeSets(versions, rule, keep, newestFirst, isReleased)));
     return setsByKeepCount;
   }
 
@@ -182,7 +179,7 @@ public record RetainedVersions(
   public Set<VersionId> wanted() {
     return setsByKeepCount.values().stream()
         .map(RetentionSets::wanted)
-        .max(Comparator.comparing(Set::size))
+        .max(Comparator.comparingInt(Set::size))
         .orElseThrow();
   }
 

@@ -54,15 +54,13 @@ public record UnsettledVersions(
             .map(Image::region);
     Stream<RegionId> lackingRegions =
         versions.state().regions().stream()
-            .filter(
-                region ->
-                    version.has(Version.Status.RELEASED)
-                        && (version.pinned() || rule.keep(region).isEmpty()))
+            .filter(region ->
+                version.has(Version.Status.RELEASED)
+                    && (version.pinned() || rule.keep(region).isEmpty()))
             .filter(region -> rule.covers(region) || versions.needsRefill(id, region))
-            .filter(
-                region ->
-                    version.copyTo(region).isPresent()
-                        || versions.in(id, region).filter(versions::isUsable).isEmpty());
+            .filter(region ->
+                version.copyTo(region).isPresent()
+                    || versions.in(id, region).filter(versions::isUsable).isEmpty());
     return Stream.concat(runningOrExpiring, lackingRegions).collect(Collectors.toUnmodifiableSet());
   }
 

@@ -63,11 +63,10 @@ public final class HubRouting {
     List<RegionId> route =
         new ArrayList<>(
             hubBetween(state, source, target)
-                .map(
-                    hub ->
-                        copiesAtHub(state, hub, disks).isPresent()
-                            ? List.of(hub)
-                            : route(state, disks, hub))
+                .map(hub ->
+                    copiesAtHub(state, hub, disks).isPresent()
+                        ? List.of(hub)
+                        : route(state, disks, hub))
                 .orElse(List.of(source)));
     route.add(target);
     return route;
@@ -87,18 +86,16 @@ public final class HubRouting {
       ClusterState state, RegionId hub, List<Snapshot> disks) {
     List<Snapshot> copies =
         disks.stream()
-            .flatMap(
-                disk ->
-                    state
-                        .health()
-                        .copiesOf(disk, Snapshot.Status.AVAILABLE)
-                        .filter(
-                            copy ->
-                                copy.region().equals(hub)
-                                    && copy.prepared().isPresent()
-                                    && UnusableReason.of(state, copy).isEmpty())
-                        .min(Comparator.comparing(Snapshot::snapshotId))
-                        .stream())
+            .flatMap(disk ->
+                state
+                    .health()
+                    .copiesOf(disk, Snapshot.Status.AVAILABLE)
+                    .filter(copy ->
+                        copy.region().equals(hub)
+                            && copy.prepared().isPresent()
+                            && UnusableReason.of(state, copy).isEmpty())
+                    .min(Comparator.comparing(Snapshot::snapshotId))
+                    .stream())
             .toList();
     return copies.size() == disks.size() ? Optional.of(copies) : Optional.empty();
   }
@@ -133,11 +130,10 @@ public final class HubRouting {
       List<RegionId> requestedRegions) {
     Optional<RegionId> hubWithoutDisks =
         hubBetween(state, disks.get(0).region(), target)
-            .filter(
-                hub ->
-                    !requestedRegions.contains(hub)
-                        && copiesAtHub(state, hub, disks).isEmpty()
-                        && !isInTransitToHub(state, hub, disks));
+            .filter(hub ->
+                !requestedRegions.contains(hub)
+                    && copiesAtHub(state, hub, disks).isEmpty()
+                    && !isInTransitToHub(state, hub, disks));
     if (hubWithoutDisks.isPresent()) {
       throw new RefusedException(
           RefusalReason.NOT_AT_HUB, field, target, hubWithoutDisks.get(), hubWithoutDisks.get());

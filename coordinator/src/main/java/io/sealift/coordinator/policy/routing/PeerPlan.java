@@ -67,12 +67,11 @@ public record PeerPlan(
         .forEach(sources -> sources.forEach(id -> targetCounts.merge(id, 1, Integer::sum)));
     return Collections.min(
         state.regions(),
-        Comparator.<RegionId, Boolean>comparing(
-                id ->
-                    Region.of(state, id)
-                        .filter(region -> region.status() == Region.Status.ADDED)
-                        .isPresent())
-            .thenComparing(id -> -targetCounts.getOrDefault(id, 0))
+        Comparator.<RegionId, Boolean>comparing(id ->
+                Region.of(state, id)
+                    .filter(region -> region.status() == Region.Status.ADDED)
+                    .isPresent())
+            .thenComparingInt(id -> -targetCounts.getOrDefault(id, 0))
             .thenComparing(Comparator.naturalOrder()));
   }
 
@@ -83,11 +82,10 @@ public record PeerPlan(
   public Map<RegionId, Set<RegionId>> peers() {
     Map<RegionId, Set<RegionId>> peers = new TreeMap<>();
     Function<RegionId, Set<RegionId>> newPeerSet = region -> new TreeSet<>(Set.of(region));
-    probed.forEach(
-        (target, sources) -> {
-          peers.computeIfAbsent(target, newPeerSet).addAll(sources);
-          sources.forEach(source -> peers.computeIfAbsent(source, newPeerSet).add(target));
-        });
+    probed.forEach((target, sources) -> {
+      peers.computeIfAbsent(target, newPeerSet).addAll(sources);
+      sources.forEach(source -> peers.computeIfAbsent(source, newPeerSet).add(target));
+    });
     return peers;
   }
 }

@@ -23,16 +23,14 @@ public final class ProbeTable {
     for (RegionId source : probedBy(target)) {
       bySource.computeIfPresent(
           source,
-          (unused, probes) -> {
+          (_, probes) -> {
             probes.remove(target);
             return probes.isEmpty() ? null : probes;
           });
     }
     byTarget.put(target, report.links());
     for (LinkProbeResult probe : report.links()) {
-      bySource
-          .computeIfAbsent(probe.source(), unused -> new HashMap<>())
-          .putIfAbsent(target, probe);
+      bySource.computeIfAbsent(probe.source(), _ -> new HashMap<>()).putIfAbsent(target, probe);
     }
   }
 

@@ -124,9 +124,8 @@ public record CatalogEntry(
         state
             .imagesOf(original.snapshotId())
             .min(Comparator.comparing(Image::createdAt))
-            .map(
-                first ->
-                    ofImage(state, first, disk -> disk.equals(original.snapshotId()) ? id : disk));
+            .map(first ->
+                ofImage(state, first, disk -> disk.equals(original.snapshotId()) ? id : disk));
     return new CatalogEntry(
         snapshot.account(),
         snapshot.plan(),

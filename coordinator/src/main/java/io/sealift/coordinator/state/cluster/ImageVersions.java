@@ -197,9 +197,8 @@ public record ImageVersions(ClusterState state, ImageNameId id, AccountId viewer
   public int versionsBehind(RegionId region) {
     return (int)
         newestFirst()
-            .filter(
-                version ->
-                    isReleased(version) || (version.status().isOpen() && isFinished(version)))
+            .filter(version ->
+                isReleased(version) || (version.status().isOpen() && isFinished(version)))
             .takeWhile(version -> in(version.id(), region).filter(this::seemsUsable).isEmpty())
             .count();
   }
@@ -216,10 +215,9 @@ public record ImageVersions(ClusterState state, ImageNameId id, AccountId viewer
    */
   public boolean needsRefill(VersionId version, RegionId region) {
     return in(version, region)
-        .map(
-            image ->
-                image.status() == ImageStatus.LOST
-                    || Version.of(state, version).copyTo(region).isPresent())
+        .map(image ->
+            image.status() == ImageStatus.LOST
+                || Version.of(state, version).copyTo(region).isPresent())
         .orElseGet(() -> hasLostOlderImport(version, region) || wasInLostStore(version, region));
   }
 
@@ -274,10 +272,9 @@ public record ImageVersions(ClusterState state, ImageNameId id, AccountId viewer
       return images(version).map(Image::region).distinct().sorted().toList();
     }
     return regionsLacking(version, required).stream()
-        .filter(
-            region ->
-                hasReleased(region, number -> number > version.number())
-                    && !hasReleased(region, number -> number < version.number()))
+        .filter(region ->
+            hasReleased(region, number -> number > version.number())
+                && !hasReleased(region, number -> number < version.number()))
         .toList();
   }
 
@@ -330,10 +327,9 @@ public record ImageVersions(ClusterState state, ImageNameId id, AccountId viewer
    */
   public Stream<PublisherSignature> signatures(Version version) {
     return version.signatures().stream()
-        .filter(
-            signature ->
-                claimedBuilds(version.id())
-                    .allMatch(build -> signature.matches(version.id().statement(build))));
+        .filter(signature ->
+            claimedBuilds(version.id())
+                .allMatch(build -> signature.matches(version.id().statement(build))));
   }
 
   /** Whether the name's rule requires a signature that the version lacks. */
@@ -348,11 +344,10 @@ public record ImageVersions(ClusterState state, ImageNameId id, AccountId viewer
   public List<Version> withSameBuild(Version version) {
     List<Build> versionBuilds = normalizedBuilds(version.id()).toList();
     return newestFirst()
-        .filter(
-            other ->
-                other.number() == version.number()
-                    || normalizedBuilds(other.id()).anyMatch(versionBuilds::contains))
-        .sorted(Comparator.comparing(Version::number))
+        .filter(other ->
+            other.number() == version.number()
+                || normalizedBuilds(other.id()).anyMatch(versionBuilds::contains))
+        .sorted(Comparator.comparingInt(Version::number))
         .toList();
   }
 
@@ -369,7 +364,7 @@ public record ImageVersions(ClusterState state, ImageNameId id, AccountId viewer
     Map<VersionId, VersionId> duplicates = new HashMap<>();
     for (VersionId version : newestFirst().map(Version::id).sorted().toList()) {
       normalizedBuilds(version)
-          .map(build -> firstByBuild.computeIfAbsent(build, unused -> version))
+          .map(build -> firstByBuild.computeIfAbsent(build, _ -> version))
           .filter(first -> !first.equals(version))
           .min(Comparator.naturalOrder())
           .ifPresent(first -> duplicates.put(version, first));

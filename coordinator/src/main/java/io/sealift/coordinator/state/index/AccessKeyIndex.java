@@ -137,9 +137,8 @@ public final class AccessKeyIndex {
   public boolean isNewUse(String accessKeyId, Instant at) {
     return ownerOf(accessKeyId).isPresent()
         && AccessKeyUse.last(state, accessKeyId)
-            .filter(
-                lastUse ->
-                    Duration.between(lastUse, at).abs().compareTo(AccessKeyUse.PRECISION) < 0)
+            .filter(lastUse ->
+                Duration.between(lastUse, at).abs().compareTo(AccessKeyUse.PRECISION) < 0)
             .isEmpty();
   }
 }

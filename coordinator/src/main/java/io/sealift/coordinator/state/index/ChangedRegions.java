@@ -24,20 +24,19 @@ public final class ChangedRegions {
 
   void onChange(@Nullable Entity before, @Nullable Entity after) {
     @Nullable Entity entity = after == null ? before : after;
-    if (entity instanceof AgentTask task) {
-      regions.add(task.region());
-    } else if (entity instanceof TargetCopy target) {
-      regions.add(target.region());
-      target.awaitedHub().ifPresent(regions::add);
-    } else if (entity instanceof RegionSettings settings) {
-      regions.add(settings.region());
-    } else if (entity instanceof Operation operation) {
-      regions.add(operation.region());
-    } else if (entity instanceof PendingSnapshotDeletion deletion) {
-      regions.add(deletion.region());
-    } else if (entity instanceof CopyJob job && job.state() == JobState.RUNNING) {
-      // The job's rate limit may have changed, so its regions may have room for more tasks.
-      regions.addAll(job.targets());
+    switch (entity) {
+      case AgentTask task -> regions.add(task.region());
+      case TargetCopy target -> {
+        regions.add(target.region());
+        target.awaitedHub().ifPresent(regions::add);
+      }
+      case RegionSettings settings -> regions.add(settings.region());
+      case Operation operation -> regions.add(operation.region());
+      case PendingSnapshotDeletion deletion -> regions.add(deletion.region());
+      case CopyJob job when job.state() == JobState.RUNNING ->
+          // The job's rate limit may have changed, so its regions may have room for more tasks.
+          regions.addAll(job.targets());
+      case null, default -> {}
     }
   }
 

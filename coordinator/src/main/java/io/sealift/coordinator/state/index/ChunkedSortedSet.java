@@ -106,7 +106,7 @@ final class ChunkedSortedSet<T> extends AbstractCollection<T> {
    * {@link Collections#binarySearch}.
    */
   private int binarySearch(List<T> chunk, T item) {
-    return chunk.isEmpty() || order.compare(chunk.get(chunk.size() - 1), item) < 0
+    return chunk.isEmpty() || order.compare(chunk.getLast(), item) < 0
         ? -chunk.size() - 1
         : Collections.binarySearch(chunk, item, order);
   }
@@ -129,8 +129,7 @@ final class ChunkedSortedSet<T> extends AbstractCollection<T> {
    */
   Optional<T> first(Predicate<T> isReached) {
     int chunkIndex =
-        SortedLists.firstIndexMatching(
-            chunks, chunk -> isReached.test(chunk.get(chunk.size() - 1)));
+        SortedLists.firstIndexMatching(chunks, chunk -> isReached.test(chunk.getLast()));
     return chunkIndex == chunks.size()
         ? Optional.empty()
         : Optional.of(

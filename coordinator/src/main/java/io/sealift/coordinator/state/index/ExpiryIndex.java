@@ -39,13 +39,15 @@ public final class ExpiryIndex {
   }
 
   void onChange(String key, @Nullable Entity before, @Nullable Entity after) {
-    if (before instanceof CommandOutcome outcome) {
-      outcomes.remove(entryOf(outcome));
-    } else if (before instanceof AcceptedRequest request) {
-      requests.remove(entryOf(request));
-      heldRequests.remove(entryOf(request));
-    } else if (before instanceof RosStack stack) {
-      state.job(stack.jobId()).flatMap(ExpiryIndex::endEntry).ifPresent(endedWork::add);
+    switch (before) {
+      case CommandOutcome outcome -> outcomes.remove(entryOf(outcome));
+      case AcceptedRequest request -> {
+        requests.remove(entryOf(request));
+        heldRequests.remove(entryOf(request));
+      }
+      case RosStack stack ->
+          state.job(stack.jobId()).flatMap(ExpiryIndex::endEntry).ifPresent(endedWork::add);
+      case null, default -> {}
     }
     endEntry(key, before).ifPresent(endedWork::remove);
     endEntry(key, after).ifPresent(endedWork::add);
@@ -55,12 +57,11 @@ public final class ExpiryIndex {
     if (after instanceof CopyJob job && job.succeededForRule()) {
       endEntry(key, job).ifPresent(ruleJobs::add);
     }
-    if (after instanceof CommandOutcome outcome) {
-      outcomes.add(entryOf(outcome));
-    } else if (after instanceof AcceptedRequest request) {
-      indexRequest(request);
-    } else if (after instanceof RosStack stack) {
-      excludeFromExpiry(stack.jobId());
+    switch (after) {
+      case CommandOutcome outcome -> outcomes.add(entryOf(outcome));
+      case AcceptedRequest request -> indexRequest(request);
+      case RosStack stack -> excludeFromExpiry(stack.jobId());
+      case null, default -> {}
     }
     if ((after == null ? before : after) instanceof CopyJob job) {
       if (stackIndex.has(job.jobId())) {
@@ -143,12 +144,8 @@ public final class ExpiryIndex {
   /** Returns those of {@link #endedBefore} that are successful jobs of replication rules. */
   public Stream<String> ruleJobsBefore(Instant time) {
     return keysBefore(ruleJobs, time)
-        .filter(
-            key ->
-                state
-                    .find(CopyJob.class, key)
-                    .filter(job -> stackIndex.has(job.jobId()))
-                    .isEmpty());
+        .filter(key ->
+            state.find(CopyJob.class, key).filter(job -> stackIndex.has(job.jobId())).isEmpty());
   }
 
   /** Returns the latest timestamp among the indexed command outcomes and request tokens. */

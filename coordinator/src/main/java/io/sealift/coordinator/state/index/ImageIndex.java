@@ -178,11 +178,10 @@ public final class ImageIndex {
     for (ImageId id : List.copyOf(ids)) {
       state
           .image(id)
-          .ifPresent(
-              image -> {
-                remove(image, ExtendedImageAttributes.of(state, id));
-                add(image, ExtendedImageAttributes.of(state, id));
-              });
+          .ifPresent(image -> {
+            remove(image, ExtendedImageAttributes.of(state, id));
+            add(image, ExtendedImageAttributes.of(state, id));
+          });
     }
   }
 
@@ -297,11 +296,10 @@ public final class ImageIndex {
     EnumSet<ImageStatus> indexed = EnumSet.noneOf(ImageStatus.class);
     indexed.addAll(statuses);
     UnusableReason.ofRegion(state, region)
-        .ifPresent(
-            cause -> {
-              indexed.removeAll(INTACT_STATUSES);
-              indexed.addAll(statuses.contains(cause.status()) ? INTACT_STATUSES : Set.of());
-            });
+        .ifPresent(cause -> {
+          indexed.removeAll(INTACT_STATUSES);
+          indexed.addAll(statuses.contains(cause.status()) ? INTACT_STATUSES : Set.of());
+        });
     return indexed;
   }
 
@@ -331,11 +329,10 @@ public final class ImageIndex {
   public List<Image> ownedBy(Predicate<AccountId> owners, RegionId region, ImageStatus status) {
     return new MergedList<>(
         bucketsIn(region).entrySet().stream()
-            .filter(
-                bucket ->
-                    bucket.getKey().status() == status
-                        && bucket.getKey().relation() == Relation.OWN
-                        && owners.test(bucket.getKey().viewer()))
+            .filter(bucket ->
+                bucket.getKey().status() == status
+                    && bucket.getKey().relation() == Relation.OWN
+                    && owners.test(bucket.getKey().viewer()))
             .map(Map.Entry::getValue)
             .toList(),
         OLDEST_FIRST);

@@ -51,18 +51,19 @@ public final class ImageNameIndex {
       }
     }
     @Nullable Entity entity = after == null ? before : after;
-    if (entity instanceof ImageNameRecord nameRecord) {
-      if (after != null && nameRecord.rule().isPresent()) {
-        namesWithRules.add(nameRecord.id());
-        markChanged(nameRecord.id());
-      } else {
-        namesWithRules.remove(nameRecord.id());
-        changedNames.remove(nameRecord.id());
+    switch (entity) {
+      case ImageNameRecord nameRecord -> {
+        if (after != null && nameRecord.rule().isPresent()) {
+          namesWithRules.add(nameRecord.id());
+          markChanged(nameRecord.id());
+        } else {
+          namesWithRules.remove(nameRecord.id());
+          changedNames.remove(nameRecord.id());
+        }
       }
-    } else if (entity instanceof Image image) {
-      markChanged(image.version().nameId());
-    } else if (entity instanceof Version version) {
-      markChanged(version.id().nameId());
+      case Image image -> markChanged(image.version().nameId());
+      case Version version -> markChanged(version.id().nameId());
+      case null, default -> {}
     }
   }
 

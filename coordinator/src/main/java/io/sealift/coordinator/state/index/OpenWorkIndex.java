@@ -81,10 +81,8 @@ public final class OpenWorkIndex {
       invalidatePending(newSnapshot.snapshotId());
     } else if (after instanceof SealedSegment sealed) {
       pendingOf(sealed.snapshotId())
-          .ifPresent(
-              pendingSegments ->
-                  pendingSegments.remove(
-                      new Segment(sealed.snapshotId(), sealed.receipt().segment())));
+          .ifPresent(pendingSegments ->
+              pendingSegments.remove(new Segment(sealed.snapshotId(), sealed.receipt().segment())));
     }
   }
 
@@ -221,15 +219,13 @@ public final class OpenWorkIndex {
           .flatMap(Snapshot::source)
           .flatMap(source -> state.snapshot(source.snapshotId()))
           .flatMap(Snapshot::committed)
-          .ifPresent(
-              source ->
-                  source.segments().stream()
-                      .mapToObj(segment -> new Segment(snapshotId, segment))
-                      .filter(candidate -> !tasksBySegment.containsKey(candidate))
-                      .filter(
-                          candidate ->
-                              !segmentIndex.of(snapshotId).containsKey(candidate.segment()))
-                      .forEach(pendingSegments::add));
+          .ifPresent(source ->
+              source.segments().stream()
+                  .mapToObj(segment -> new Segment(snapshotId, segment))
+                  .filter(candidate -> !tasksBySegment.containsKey(candidate))
+                  .filter(
+                      candidate -> !segmentIndex.of(snapshotId).containsKey(candidate.segment()))
+                  .forEach(pendingSegments::add));
     }
     return pendingSegments;
   }

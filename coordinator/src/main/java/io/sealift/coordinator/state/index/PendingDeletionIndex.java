@@ -52,9 +52,8 @@ public final class PendingDeletionIndex {
   private void enqueue(SnapshotId id) {
     if (!dispatched.contains(id)) {
       findDeletion(id)
-          .forEach(
-              deletion ->
-                  waiting.computeIfAbsent(deletion.region(), region -> new TreeSet<>()).add(id));
+          .forEach(deletion ->
+              waiting.computeIfAbsent(deletion.region(), region -> new TreeSet<>()).add(id));
     }
   }
 

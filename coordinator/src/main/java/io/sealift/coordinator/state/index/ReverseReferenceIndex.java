@@ -107,35 +107,32 @@ public final class ReverseReferenceIndex {
   }
 
   private void add(Object reference, String key) {
-    referrers.computeIfAbsent(reference, unused -> new TreeSet<>()).add(key);
+    referrers.computeIfAbsent(reference, _ -> new TreeSet<>()).add(key);
   }
 
   private void forEachReference(@Nullable Entity entity, Consumer<Object> consumer) {
-    if (entity instanceof CopyJob job && job.state() == JobState.RUNNING) {
-      Stream.<ComparableId<?>>concat(job.sourceImage().stream(), job.sourceSnapshots().stream())
-          .forEach(
-              id ->
-                  List.of(new Source(id), new SourceOfAccount(job.account(), id))
-                      .forEach(consumer));
-      job.sourceRegion().map(Source::new).ifPresent(consumer);
-      for (RegionId region : job.targets()) {
-        job.sourceImage()
-            .map(image -> new CopyOfAccount(job.account(), image, region))
-            .ifPresent(consumer);
+    switch (entity) {
+      case CopyJob job when job.state() == JobState.RUNNING -> {
+        Stream.<ComparableId<?>>concat(job.sourceImage().stream(), job.sourceSnapshots().stream())
+            .forEach(id ->
+                List.of(new Source(id), new SourceOfAccount(job.account(), id)).forEach(consumer));
+        job.sourceRegion().map(Source::new).ifPresent(consumer);
+        for (RegionId region : job.targets()) {
+          job.sourceImage()
+              .map(image -> new CopyOfAccount(job.account(), image, region))
+              .ifPresent(consumer);
+        }
       }
-    } else if (entity instanceof TargetCopy target && !target.state().isTerminal()) {
-      List.of(target.account(), target.keyReference(), target.region()).forEach(consumer);
-      target.hop().ifPresent(override -> forEachHopReference(target, override, consumer));
-    } else if (entity instanceof Snapshot snapshot && isCopied(snapshot.snapshotId())) {
-      consumer.accept(snapshot.keyReference());
-    } else if (entity instanceof Operation operation
-        && operation.state() == OperationState.RUNNING) {
-      consumer.accept(operation.account());
-
-    } else if (entity instanceof Repair repair) {
-      consumer.accept(repair.jobId());
-    } else {
-      forEachMembership(entity, consumer);
+      case TargetCopy target when !target.state().isTerminal() -> {
+        List.of(target.account(), target.keyReference(), target.region()).forEach(consumer);
+        target.hop().ifPresent(override -> forEachHopReference(target, override, consumer));
+      }
+      case Snapshot snapshot when isCopied(snapshot.snapshotId()) ->
+          consumer.accept(snapshot.keyReference());
+      case Operation operation when operation.state() == OperationState.RUNNING ->
+          consumer.accept(operation.account());
+      case Repair repair -> consumer.accept(repair.jobId());
+      case null, default -> forEachMembership(entity, consumer);
     }
   }
 
@@ -145,40 +142,39 @@ public final class ReverseReferenceIndex {
     target.awaitedHub().map(AwaitedHub::new).ifPresent(consumer);
     override
         .copy()
-        .ifPresent(
-            copy -> {
-              copy.keys().stream()
-                  .filter(key -> !key.equals(target.keyReference()))
-                  .forEach(consumer);
-              Stream.<ComparableId<?>>concat(copy.disks().stream(), copy.images().stream())
-                  .distinct()
-                  .forEach(
-                      id ->
-                          List.of(new Source(id), new SourceOfAccount(target.account(), id))
-                              .forEach(consumer));
-            });
+        .ifPresent(copy -> {
+          copy.keys().stream().filter(key -> !key.equals(target.keyReference())).forEach(consumer);
+          Stream.<ComparableId<?>>concat(copy.disks().stream(), copy.images().stream())
+              .distinct()
+              .forEach(id ->
+                  List.of(new Source(id), new SourceOfAccount(target.account(), id))
+                      .forEach(consumer));
+        });
   }
 
   private static void forEachMembership(@Nullable Entity entity, Consumer<Object> consumer) {
-    if (entity instanceof Image image) {
-      image
-          .attributes()
-          .resourceGroup()
-          .map(id -> new Group(image.account(), id))
-          .ifPresent(consumer);
-    } else if (entity instanceof RosStack stack) {
-      consumer.accept(new StacksOfAccount(stack.account()));
-      if (!stack.isDeleted()) {
-        stack.resourceGroup().map(id -> new Group(stack.account(), id)).ifPresent(consumer);
-        consumer.accept(new StackName(stack.account(), stack.region().value(), stack.name()));
+    switch (entity) {
+      case Image image ->
+          image
+              .attributes()
+              .resourceGroup()
+              .map(id -> new Group(image.account(), id))
+              .ifPresent(consumer);
+      case RosStack stack -> {
+        consumer.accept(new StacksOfAccount(stack.account()));
+        if (!stack.isDeleted()) {
+          stack.resourceGroup().map(id -> new Group(stack.account(), id)).ifPresent(consumer);
+          consumer.accept(new StackName(stack.account(), stack.region().value(), stack.name()));
+        }
       }
-    } else if (entity instanceof RegionKey key) {
-      consumer.accept(new KeysOfRegion(key.description().region()));
-      if (key.isRegionOwned()) {
-        consumer.accept(new RegionOwnedKeys(key.description().region()));
+      case RegionKey key -> {
+        consumer.accept(new KeysOfRegion(key.description().region()));
+        if (key.isRegionOwned()) {
+          consumer.accept(new RegionOwnedKeys(key.description().region()));
+        }
       }
-    } else if (entity instanceof KeyAlias alias) {
-      consumer.accept(new AliasesOfKey(alias.keyId()));
+      case KeyAlias alias -> consumer.accept(new AliasesOfKey(alias.keyId()));
+      case null, default -> {}
     }
   }
 

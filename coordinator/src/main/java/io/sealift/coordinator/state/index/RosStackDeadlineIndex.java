@@ -101,9 +101,8 @@ public final class RosStackDeadlineIndex {
     return stack.rollback().equals(Optional.of(RosStack.Rollback.ON_FAILURE))
         && targets(stack)
             .map(TargetCopy::state)
-            .anyMatch(
-                targetState ->
-                    targetState.isTerminal() && !(targetState instanceof TargetState.Available));
+            .anyMatch(targetState ->
+                targetState.isTerminal() && !(targetState instanceof TargetState.Available));
   }
 
   /**

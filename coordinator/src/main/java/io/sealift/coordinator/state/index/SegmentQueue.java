@@ -87,7 +87,7 @@ public final class SegmentQueue {
 
   private static <T extends Comparable<T>> NavigableSet<T> queue(
       Map<Kind, NavigableSet<T>> queues, Kind kind) {
-    return queues.computeIfAbsent(kind, unused -> new TreeSet<>());
+    return queues.computeIfAbsent(kind, _ -> new TreeSet<>());
   }
 
   /** The cached scheduling state of a target that is transferring data. */
@@ -167,14 +167,13 @@ public final class SegmentQueue {
       // Tasks that wait for a source leave one slot free, so that a key change need not wait too.
       int tasksInSlots = sourceLimitedTasks + Math.max(0, limitedTasks - extraLimitedTasks);
       return Stream.of(Kind.values())
-          .filter(
-              kind ->
-                  switch (kind) {
-                    case FREE -> true;
-                    case FIRST_LIMITED -> limitedTasks - extraLimitedTasks < maxLimitedTasks;
-                    case FIRST_LIMITED_BY_SOURCE -> tasksInSlots < 2 * maxLimitedTasks - 1;
-                    case FURTHER_LIMITED -> limitedTasks + sourceLimitedTasks < maxLimitedTasks;
-                  })
+          .filter(kind ->
+              switch (kind) {
+                case FREE -> true;
+                case FIRST_LIMITED -> limitedTasks - extraLimitedTasks < maxLimitedTasks;
+                case FIRST_LIMITED_BY_SOURCE -> tasksInSlots < 2 * maxLimitedTasks - 1;
+                case FURTHER_LIMITED -> limitedTasks + sourceLimitedTasks < maxLimitedTasks;
+              })
           .map(kind -> queue(ranks, kind))
           .filter(queue -> !queue.isEmpty())
           .map(NavigableSet::first)
@@ -312,11 +311,9 @@ public final class SegmentQueue {
     int dispatchedTasks = workIndex.dispatchedSegments(limit.region());
     return limit
         .bytesPerSecond()
-        .map(
-            rate ->
-                dispatchedTasks < Math.min(maxTasks, rate / RateLimit.LOWEST.bytesPerSecond())
-                    && dispatchedTasks - limitedTasks(limit.region())
-                        < limit.maxConcurrentSegments())
+        .map(rate ->
+            dispatchedTasks < Math.min(maxTasks, rate / RateLimit.LOWEST.bytesPerSecond())
+                && dispatchedTasks - limitedTasks(limit.region()) < limit.maxConcurrentSegments())
         .orElse(true);
   }
 }

@@ -56,7 +56,7 @@ final class SetMultimaps {
   static <K, V, C extends Collection<V>> void remove(Map<K, C> groups, K key, V value) {
     groups.computeIfPresent(
         key,
-        (unused, values) -> {
+        (_, values) -> {
           values.remove(value);
           return values.isEmpty() ? null : values;
         });

@@ -37,7 +37,7 @@ public final class ShareIndex {
       singleImageShareCount -= before.subject().imageId().isPresent() ? 1 : 0;
     }
     if (after != null) {
-      List<Share> group = shares.computeIfAbsent(after.subject(), unused -> new ArrayList<>());
+      List<Share> group = shares.computeIfAbsent(after.subject(), _ -> new ArrayList<>());
       group.add(after);
       group.sort(Comparator.comparing(Share::account));
       singleImageShareCount += after.subject().imageId().isPresent() ? 1 : 0;

@@ -132,13 +132,12 @@ public final class SnapshotHealthIndex {
     }
     return oldest(scrub.region())
         .map(Snapshot::createdAt)
-        .map(
-            created ->
-                scrub
-                    .last()
-                    .map(Scrub.FinishedPass::startedAt)
-                    .filter(created::isBefore)
-                    .orElse(created))
+        .map(created ->
+            scrub
+                .last()
+                .map(Scrub.FinishedPass::startedAt)
+                .filter(created::isBefore)
+                .orElse(created))
         .map(since -> since.plusSeconds(scrub.everySeconds()));
   }
 }

@@ -91,11 +91,8 @@ public final class SnapshotIndex {
     sameRegionSource(snapshot)
         .ifPresent(id -> SetMultimaps.remove(snapshotsByDisk, id, snapshot.snapshotId()));
     sourceDiskOf(snapshot)
-        .ifPresent(
-            id ->
-                snapshotsByDisk
-                    .computeIfAbsent(id, key -> new TreeSet<>())
-                    .add(snapshot.snapshotId()));
+        .ifPresent(id ->
+            snapshotsByDisk.computeIfAbsent(id, key -> new TreeSet<>()).add(snapshot.snapshotId()));
   }
 
   /**

@@ -80,13 +80,11 @@ public final class SnapshotSimilarityIndex {
 
   private static Stream<Record> sampleKeys(AccountId account, RegionId region, Snapshot disk) {
     return disk.sketch().stream()
-        .flatMap(
-            sketch ->
-                IntStream.range(0, INDEXED_SAMPLES)
-                    .filter(number -> sketch.sample(number) != 0)
-                    .mapToObj(
-                        number ->
-                            new SketchSampleKey(account, region, number, sketch.sample(number))));
+        .flatMap(sketch ->
+            IntStream.range(0, INDEXED_SAMPLES)
+                .filter(number -> sketch.sample(number) != 0)
+                .mapToObj(
+                    number -> new SketchSampleKey(account, region, number, sketch.sample(number))));
   }
 
   /**

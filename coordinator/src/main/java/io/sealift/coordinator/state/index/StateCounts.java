@@ -43,26 +43,29 @@ public final class StateCounts {
   }
 
   private void count(@Nullable Entity entity, long delta) {
-    if (entity instanceof CopyJob job) {
-      jobs.merge(job.state(), delta, StateCounts::sum);
-    } else if (entity instanceof Image image && image.isFinished()) {
-      finishedImagesByKey.merge(image.keyReference(), delta, StateCounts::sum);
-    } else if (entity instanceof Hold hold) {
-      holdsByAccount
-          .computeIfAbsent(hold.account(), unused -> new TreeMap<>())
-          .merge(hold.imageId(), delta, StateCounts::sum);
-      holdsByRegion.merge(hold.region(), delta, StateCounts::sum);
-      hold.accessKeys()
-          .forEach(key -> holdBytesByAccessKey.merge(key, delta * hold.bytes(), StateCounts::sum));
-    } else if (entity instanceof FollowingHost host) {
-      reportBytes
-          .computeIfAbsent(
-              Map.entry(host.account(), host.report().region()), unused -> new HashMap<>())
-          .merge(host.accessKeyId(), delta * host.bytes(), StateCounts::sum);
-    } else if (entity instanceof TargetCopy target) {
-      targets
-          .computeIfAbsent(target.region(), region -> new HashMap<>())
-          .merge(target.state().getClass(), delta, StateCounts::sum);
+    switch (entity) {
+      case CopyJob job -> jobs.merge(job.state(), delta, StateCounts::sum);
+      case Image image when image.isFinished() ->
+          finishedImagesByKey.merge(image.keyReference(), delta, StateCounts::sum);
+      case Hold hold -> {
+        holdsByAccount
+            .computeIfAbsent(hold.account(), _ -> new TreeMap<>())
+            .merge(hold.imageId(), delta, StateCounts::sum);
+        holdsByRegion.merge(hold.region(), delta, StateCounts::sum);
+        hold.accessKeys()
+            .forEach(
+                key -> holdBytesByAccessKey.merge(key, delta * hold.bytes(), StateCounts::sum));
+      }
+      case FollowingHost host ->
+          reportBytes
+              .computeIfAbsent(
+                  Map.entry(host.account(), host.report().region()), _ -> new HashMap<>())
+              .merge(host.accessKeyId(), delta * host.bytes(), StateCounts::sum);
+      case TargetCopy target ->
+          targets
+              .computeIfAbsent(target.region(), region -> new HashMap<>())
+              .merge(target.state().getClass(), delta, StateCounts::sum);
+      case null, default -> {}
     }
   }
 

@@ -160,13 +160,11 @@ public final class TargetQueue {
     List<QueuedTarget> startable = new ArrayList<>(waitingImports);
     byRunningCount
         .headMap(maxRunning)
-        .forEach(
-            (count, accountRegions) ->
-                accountRegions.forEach(
-                    accountRegion ->
-                        waitingCopies.getOrDefault(accountRegion, new TreeSet<>()).stream()
-                            .limit(maxRunning - count)
-                            .forEach(startable::add)));
+        .forEach((count, accountRegions) ->
+            accountRegions.forEach(accountRegion ->
+                waitingCopies.getOrDefault(accountRegion, new TreeSet<>()).stream()
+                    .limit(maxRunning - count)
+                    .forEach(startable::add)));
     Collections.sort(startable);
     return startable.stream().map(QueuedTarget::id).toList();
   }

@@ -79,11 +79,10 @@ public final class TaskIndex {
       probeTasks.remove(outage.parked.first());
     }
     if (task.phase() == AgentTask.Phase.PARKED) {
-      boolean unused =
-          isAdded ? outage.parked.add(entryOf(task)) : outage.parked.remove(entryOf(task));
+      var _ = isAdded ? outage.parked.add(entryOf(task)) : outage.parked.remove(entryOf(task));
     } else {
       outage.publishedCount += isAdded ? 1 : -1;
-      boolean unused = isAdded ? published.add(entryOf(task)) : published.remove(entryOf(task));
+      var _ = isAdded ? published.add(entryOf(task)) : published.remove(entryOf(task));
     }
     if (outage.size() == 0) {
       outages.remove(task.targetId());

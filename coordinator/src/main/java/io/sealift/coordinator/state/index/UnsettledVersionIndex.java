@@ -75,19 +75,21 @@ public final class UnsettledVersionIndex {
   }
 
   private void invalidate(@Nullable Entity entity, @Nullable Entity other) {
-    if (entity instanceof Version version) {
-      invalidate(version.id());
-    } else if (entity instanceof Image image) {
-      invalidate(image.version());
-      // A lost import makes the rule copy later versions to that region, too.
-      if (Stream.concat(Stream.of(image), names.images(image.version()).stream())
-          .anyMatch(candidate -> candidate.status() == ImageStatus.LOST)) {
-        cache.remove(image.version().nameId());
+    switch (entity) {
+      case Version version -> invalidate(version.id());
+      case Image image -> {
+        invalidate(image.version());
+        // A lost import makes the rule copy later versions to that region, too.
+        if (Stream.concat(Stream.of(image), names.images(image.version()).stream())
+            .anyMatch(candidate -> candidate.status() == ImageStatus.LOST)) {
+          cache.remove(image.version().nameId());
+        }
       }
-    } else if (entity instanceof ImageNameRecord nameRecord
-        && !(other instanceof ImageNameRecord otherRecord
-            && otherRecord.rule().equals(nameRecord.rule()))) {
-      cache.remove(nameRecord.id());
+      case ImageNameRecord nameRecord
+          when !(other instanceof ImageNameRecord otherRecord
+              && otherRecord.rule().equals(nameRecord.rule())) ->
+          cache.remove(nameRecord.id());
+      case null, default -> {}
     }
   }
 

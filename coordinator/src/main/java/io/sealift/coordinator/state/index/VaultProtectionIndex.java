@@ -55,11 +55,10 @@ public final class VaultProtectionIndex {
       for (ImageId id : imageIndex.usingSnapshot(snapshot.snapshotId())) {
         state
             .image(id)
-            .ifPresent(
-                image -> {
-                  remove(image);
-                  add(image);
-                });
+            .ifPresent(image -> {
+              remove(image);
+              add(image);
+            });
       }
     } else if (snapshot.status() != Snapshot.Status.CREATING && !snapshot.isLost()) {
       countsIn(unprotectedSnapshotCounts, snapshot.region())
@@ -92,7 +91,7 @@ public final class VaultProtectionIndex {
 
   private static Map<AccountId, Long> countsIn(
       Map<RegionId, Map<AccountId, Long>> counts, RegionId region) {
-    return counts.computeIfAbsent(region, unused -> new HashMap<>());
+    return counts.computeIfAbsent(region, _ -> new HashMap<>());
   }
 
   public boolean dependsOnVault(RegionId region) {

@@ -56,11 +56,10 @@ final class LargeTemplateTest {
   void start(@TempDir Path directory) throws Exception {
     api = ApiFixture.patient(directory);
     rpc = new RpcClient(api);
-    api.engine.decides(
-        (account, command) -> {
-          assertThat(command).isInstanceOf(CreateStack.class);
-          return new CommandOutcome("c", Optional.of("stack-1"), Optional.empty(), api.now);
-        });
+    api.engine.decides((account, command) -> {
+      assertThat(command).isInstanceOf(CreateStack.class);
+      return new CommandOutcome("c", Optional.of("stack-1"), Optional.empty(), api.now);
+    });
   }
 
   @AfterEach

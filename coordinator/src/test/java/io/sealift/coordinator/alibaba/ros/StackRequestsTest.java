@@ -68,11 +68,10 @@ final class StackRequestsTest {
   @Test
   void aStackIsReadOffTheTemplatesParameters() throws Exception {
     AtomicReference<StackRequest> taken = new AtomicReference<>();
-    api.engine.decides(
-        (account, command) -> {
-          taken.set(((CreateStack) command).request());
-          return new CommandOutcome("c", Optional.of("stack-1"), Optional.empty(), api.now);
-        });
+    api.engine.decides((account, command) -> {
+      taken.set(((CreateStack) command).request());
+      return new CommandOutcome("c", Optional.of("stack-1"), Optional.empty(), api.now);
+    });
 
     Reply reply =
         rpc.ros(
@@ -192,11 +191,10 @@ final class StackRequestsTest {
       given.put("Parameters." + number + ".ParameterValue", parameter.getValue());
     }
     List<String> parameters = new ArrayList<>();
-    given.forEach(
-        (key, text) -> {
-          parameters.add(key);
-          parameters.add(text);
-        });
+    given.forEach((key, text) -> {
+      parameters.add(key);
+      parameters.add(text);
+    });
 
     RpcClient.assertRefused(
         rpc.ros("CreateStack", parameters.toArray(new String[0])), status, code);

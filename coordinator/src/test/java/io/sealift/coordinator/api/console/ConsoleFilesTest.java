@@ -77,25 +77,24 @@ final class ConsoleFilesTest {
     Pattern imports = Pattern.compile("from ?['\"]([^'\"]+)['\"]");
     files
         .all()
-        .forEach(
-            (name, file) -> {
-              if (!name.endsWith(".js")) {
-                return;
-              }
-              URI place = URI.create(name);
-              Matcher matcher = imports.matcher(text(name));
-              while (matcher.find()) {
-                assertThat(matcher.group(1)).as(name).startsWith(".");
-                assertThat(files.find(place.resolve(matcher.group(1)).getPath().replace("../", "")))
-                    .as("%s in %s", matcher.group(1), name)
-                    .isPresent();
-              }
-              if (!name.startsWith("lib/")) {
-                assertThat(text(name))
-                    .as(name)
-                    .doesNotContain("innerHTML", "insertAdjacentHTML", "eval(", "http://");
-              }
-            });
+        .forEach((name, file) -> {
+          if (!name.endsWith(".js")) {
+            return;
+          }
+          URI place = URI.create(name);
+          Matcher matcher = imports.matcher(text(name));
+          while (matcher.find()) {
+            assertThat(matcher.group(1)).as(name).startsWith(".");
+            assertThat(files.find(place.resolve(matcher.group(1)).getPath().replace("../", "")))
+                .as("%s in %s", matcher.group(1), name)
+                .isPresent();
+          }
+          if (!name.startsWith("lib/")) {
+            assertThat(text(name))
+                .as(name)
+                .doesNotContain("innerHTML", "insertAdjacentHTML", "eval(", "http://");
+          }
+        });
   }
 
   /** A class made of data can have the name of a layout rule. Data belongs in attributes. */
@@ -129,11 +128,10 @@ final class ConsoleFilesTest {
     files
         .all()
         .keySet()
-        .forEach(
-            name ->
-                USED.matcher(name.startsWith("lib/") || !name.endsWith(".js") ? "" : text(name))
-                    .results()
-                    .map(used -> used.group(1))
-                    .forEach(used -> assertThat(known).as(name).contains(used)));
+        .forEach(name ->
+            USED.matcher(name.startsWith("lib/") || !name.endsWith(".js") ? "" : text(name))
+                .results()
+                .map(used -> used.group(1))
+                .forEach(used -> assertThat(known).as(name).contains(used)));
   }
 }

@@ -197,14 +197,11 @@ public final class OpenApiPage {
       operation.putArray("security");
     }
     ObjectNode answers = operation.withObjectProperty("responses");
-    errors.forEach(
-        (status, error) -> {
-          if (isPossible(status, route, method)) {
-            answers
-                .putObject(String.valueOf(status))
-                .put("$ref", "#/components/responses/" + error);
-          }
-        });
+    errors.forEach((status, error) -> {
+      if (isPossible(status, route, method)) {
+        answers.putObject(String.valueOf(status)).put("$ref", "#/components/responses/" + error);
+      }
+    });
   }
 
   private static boolean isPossible(int status, String route, String method) {

@@ -54,12 +54,11 @@ class DryRunKeyChecksTest {
 
   private List<PlannedTarget> tried(PlannedTarget... targets) {
     DryRunKeyChecks trials =
-        new DryRunKeyChecks(
-            (region, request, trace) -> {
-              asked.add(request);
-              return CompletableFuture.completedFuture(
-                  answers.getOrDefault(region.value(), Optional.empty()));
-            });
+        new DryRunKeyChecks((region, request, trace) -> {
+          asked.add(request);
+          return CompletableFuture.completedFuture(
+              answers.getOrDefault(region.value(), Optional.empty()));
+        });
     return trials.checkKeys(ALICE, TRACE, List.of(targets)).toCompletableFuture().join();
   }
 

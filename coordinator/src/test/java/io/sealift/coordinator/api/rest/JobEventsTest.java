@@ -183,12 +183,11 @@ final class JobEventsTest {
     Follower(Map<String, String> headers) throws IOException, InterruptedException {
       HttpRequest.Builder request =
           HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + api.port + PATH));
-      headers.forEach(
-          (name, value) -> {
-            if (!name.equals("host")) {
-              request.header(name, value);
-            }
-          });
+      headers.forEach((name, value) -> {
+        if (!name.equals("host")) {
+          request.header(name, value);
+        }
+      });
       response = api.client.send(request.build(), HttpResponse.BodyHandlers.ofInputStream());
       assertThat(response.statusCode()).isEqualTo(200);
       assertThat(response.headers().firstValue("content-type")).contains("text/event-stream");

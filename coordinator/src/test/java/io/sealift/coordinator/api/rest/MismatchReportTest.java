@@ -55,13 +55,12 @@ final class MismatchReportTest {
     api.cluster.put(disk().with().snapshotId(other).region(WEST).build());
     api.cluster.put(
         image.with().imageId(new ImageId("m-copy")).region(WEST).snapshots(List.of(other)).build());
-    api.engine.decides(
-        (account, command) -> {
-          var report = (SnapshotRepairCommand.ReportMismatch) command;
-          var reporter = DigestMismatch.Reporter.ofKey(account, report.accessKeyId());
-          api.cluster.put(new DigestMismatch(report.snapshotId(), reporter, api.now));
-          return FakeEngine.accepted(report.snapshotId().value());
-        });
+    api.engine.decides((account, command) -> {
+      var report = (SnapshotRepairCommand.ReportMismatch) command;
+      var reporter = DigestMismatch.Reporter.ofKey(account, report.accessKeyId());
+      api.cluster.put(new DigestMismatch(report.snapshotId(), reporter, api.now));
+      return FakeEngine.accepted(report.snapshotId().value());
+    });
   }
 
   @AfterEach

@@ -148,12 +148,11 @@ final class RestRoutesTest extends WithApi {
 
   @Test
   void aCopyIsHandedToTheEngineAndAnsweredWithItsTargets() throws Exception {
-    api.engine.decides(
-        (account, command) -> {
-          api.cluster.job(
-              "j-new", account, JobKind.COPY, JobState.RUNNING, new TargetState.Waiting(NOW));
-          return FakeEngine.accepted("j-new");
-        });
+    api.engine.decides((account, command) -> {
+      api.cluster.job(
+          "j-new", account, JobKind.COPY, JobState.RUNNING, new TargetState.Waiting(NOW));
+      return FakeEngine.accepted("j-new");
+    });
     Reply reply = api.post("/v1/jobs", COPY);
     assertThat(reply.status()).isEqualTo(202);
     assertThat(reply.text())
@@ -182,10 +181,9 @@ final class RestRoutesTest extends WithApi {
 
   @Test
   void withoutAnEngineTheAnswerIsToTryAgain() throws Exception {
-    api.engine.decides(
-        (account, command) -> {
-          throw new EngineUnavailableException("nobody decided in time");
-        });
+    api.engine.decides((account, command) -> {
+      throw new EngineUnavailableException("nobody decided in time");
+    });
     Reply reply = api.post("/v1/jobs", COPY);
     assertThat(reply.status()).isEqualTo(503);
     assertThat(reply.headers().get("retry-after")).containsExactly("2");
@@ -193,10 +191,9 @@ final class RestRoutesTest extends WithApi {
 
   @Test
   void aDefectTellsNothingButItsRequestId() throws Exception {
-    api.engine.decides(
-        (account, command) -> {
-          throw new IllegalStateException("secret detail");
-        });
+    api.engine.decides((account, command) -> {
+      throw new IllegalStateException("secret detail");
+    });
     Reply reply = api.post("/v1/jobs", COPY);
     assertThat(reply.status()).isEqualTo(500);
     assertThat(reply.text()).doesNotContain("secret", "Exception", "java");
@@ -275,11 +272,10 @@ final class RestRoutesTest extends WithApi {
 
   @Test
   void keysAreMadeAndChangedByOperations() throws Exception {
-    api.engine.decides(
-        (account, command) -> {
-          api.cluster.put(operation("j-op", account));
-          return FakeEngine.accepted("j-op");
-        });
+    api.engine.decides((account, command) -> {
+      api.cluster.put(operation("j-op", account));
+      return FakeEngine.accepted("j-op");
+    });
     Reply created = api.post("/v1/keys", "{\"region\":\"east\",\"description\":\"mine\"}");
     assertThat(created.status()).isEqualTo(202);
     assertThat(created.text()).isEqualTo("{\"operationId\":\"j-op\",\"keyId\":\"key-new\"}");

@@ -74,22 +74,21 @@ final class TransferRoutesTest extends WithApi {
   @Test
   void anImportIsAcceptedUploadedAndCompleted() throws Exception {
     api.agents.recordRegistration(FakeJournal.agent("east-1", EAST, 2), NOW);
-    api.engine.decides(
-        (account, command) -> {
-          if (command instanceof Command.SubmitImport) {
-            api.cluster.job(
-                "j-up", account, JobKind.IMPORT, JobState.RUNNING, new TargetState.Preflight(NOW));
-            return FakeEngine.accepted(
-                ImportAnswerBuilder.builder()
-                    .outcome(OpenEnum.of(ImportAnswer.Outcome.NEW_VERSION))
-                    .name("new")
-                    .jobId(Optional.of(new CopyJobId("j-up")))
-                    .notices(List.of())
-                    .unfinished(List.of())
-                    .build());
-          }
-          return FakeEngine.accepted("j-up");
-        });
+    api.engine.decides((account, command) -> {
+      if (command instanceof Command.SubmitImport) {
+        api.cluster.job(
+            "j-up", account, JobKind.IMPORT, JobState.RUNNING, new TargetState.Preflight(NOW));
+        return FakeEngine.accepted(
+            ImportAnswerBuilder.builder()
+                .outcome(OpenEnum.of(ImportAnswer.Outcome.NEW_VERSION))
+                .name("new")
+                .jobId(Optional.of(new CopyJobId("j-up")))
+                .notices(List.of())
+                .unfinished(List.of())
+                .build());
+      }
+      return FakeEngine.accepted("j-up");
+    });
     Reply accepted =
         api.post(
             "/v1/imports",

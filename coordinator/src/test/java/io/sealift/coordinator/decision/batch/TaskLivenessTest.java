@@ -23,7 +23,7 @@ class TaskLivenessTest {
     }
     List<TargetId> all = List.copyOf(uploading);
     all.forEach(id -> liveness.lastUpload(id, Instant.EPOCH));
-    List<TargetId> ended = List.of(all.get(0), all.get(all.size() / 2), all.get(all.size() - 1));
+    List<TargetId> ended = List.of(all.get(0), all.get(all.size() / 2), all.getLast());
     ended.forEach(uploading::remove);
 
     List<TargetId> checked = new ArrayList<>();

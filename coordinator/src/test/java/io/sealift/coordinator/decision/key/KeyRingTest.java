@@ -389,18 +389,17 @@ class KeyRingTest {
   @Test
   void onlyTheSignerOfTheRegionsOwnRingCountsAndItOutlivesTheRing() {
     Map.of(IN_ORDER, "own", ring(new KeyRingId("kr-2")), "other")
-        .forEach(
-            (ring, signer) ->
-                cluster.report(
-                    new KeyRingChecked(
-                        AGENT,
-                        NORTH,
-                        Optional.empty(),
-                        Optional.of(ring),
-                        Optional.empty(),
-                        false,
-                        Optional.of(signer),
-                        false)));
+        .forEach((ring, signer) ->
+            cluster.report(
+                new KeyRingChecked(
+                    AGENT,
+                    NORTH,
+                    Optional.empty(),
+                    Optional.of(ring),
+                    Optional.empty(),
+                    false,
+                    Optional.of(signer),
+                    false)));
 
     refusedToStart();
     accept(Effect.ADD);

@@ -46,11 +46,9 @@ class InterruptedTargetsTest {
   /** Each step of the copy, each disk, and new ids before or after the old ones. */
   static Stream<Arguments> cases() {
     return Stream.of(0, 1, 2, 3)
-        .flatMap(
-            tasks ->
-                Stream.of(0, 1)
-                    .flatMap(
-                        disk -> Stream.of(0, -400).map(jump -> Arguments.of(tasks, disk, jump))));
+        .flatMap(tasks ->
+            Stream.of(0, 1)
+                .flatMap(disk -> Stream.of(0, -400).map(jump -> Arguments.of(tasks, disk, jump))));
   }
 
   private Image copiedAfterBackup(int tasksBeforeBackup) {

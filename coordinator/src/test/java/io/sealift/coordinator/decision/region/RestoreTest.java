@@ -351,16 +351,15 @@ class RestoreTest {
     Image finished = cluster.image(target);
     finished
         .snapshots()
-        .forEach(
-            id ->
-                stores.problems.put(
+        .forEach(id ->
+            stores.problems.put(
+                id,
+                new ManifestProblem(
                     id,
-                    new ManifestProblem(
-                        id,
-                        FailureCode.KEY_DISABLED,
-                        new UntrustedText("the key is disabled"),
-                        Optional.of(key),
-                        Optional.empty())));
+                    FailureCode.KEY_DISABLED,
+                    new UntrustedText("the key is disabled"),
+                    Optional.of(key),
+                    Optional.empty())));
     stores.restore();
     cluster.done(
         ACME, new Command.ChangeKey(key.value(), TaskMessage.KeyAction.DISABLE, Optional.empty()));

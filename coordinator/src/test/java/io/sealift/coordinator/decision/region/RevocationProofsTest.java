@@ -81,10 +81,9 @@ class RevocationProofsTest {
         Stream.of(
                 Revocations.of(state, Optional.empty()),
                 Revocations.of(state, Optional.of(TestName.WEB)))
-            .map(
-                list ->
-                    new SignedRevocations(
-                        list.text(), signer.sign(SignedRevocations.PURPOSE, list.text())))
+            .map(list ->
+                new SignedRevocations(
+                    list.text(), signer.sign(SignedRevocations.PURPOSE, list.text())))
             .toList());
   }
 

@@ -355,16 +355,15 @@ class FaultySourceTest {
     var receipt = cluster.receipt(0, cluster.attempt(), 100);
 
     assertThatIllegalArgumentException()
-        .isThrownBy(
-            () ->
-                new ReportMessage.SegmentSealed(
-                    head,
-                    receipt.attempt(),
-                    new AgentId("liar"),
-                    disk,
-                    receipt,
-                    bytes,
-                    Optional.empty()));
+        .isThrownBy(() ->
+            new ReportMessage.SegmentSealed(
+                head,
+                receipt.attempt(),
+                new AgentId("liar"),
+                disk,
+                receipt,
+                bytes,
+                Optional.empty()));
   }
 
   @ParameterizedTest

@@ -171,7 +171,7 @@ class AbsentRegionTest {
     for (int day = 0; day < 3; day++) {
       List<TaskMessage.CopySegment> tries = cluster.all(TaskMessage.CopySegment.class).toList();
       cluster.tasks.clear();
-      cluster.fail(tries.get(tries.size() - 1), FailureCode.SOURCE_UNREACHABLE);
+      cluster.fail(tries.getLast(), FailureCode.SOURCE_UNREACHABLE);
       web.pass(Duration.ofDays(1));
     }
 

@@ -161,10 +161,9 @@ class HostReportDeciderTest {
       assertThat(repeated.absorb(web.cluster.state, first, web.cluster.now)).isTrue();
       repeated
           .takeBatches(web.cluster.state, web.cluster.now)
-          .forEach(
-              batch ->
-                  web.cluster.done(
-                      Account.FIRST_ADMINISTRATOR, new ImageVersionCommand.HostsHeard(batch)));
+          .forEach(batch ->
+              web.cluster.done(
+                  Account.FIRST_ADMINISTRATOR, new ImageVersionCommand.HostsHeard(batch)));
     }
     assertThat(host()).isSameAs(first);
 

@@ -96,16 +96,13 @@ class LongHistoryCostTest {
     List<Long> release() {
       return List.of(
           bytes(web::imported),
-          bytes(
-              () ->
-                  new IncrementalRuleScanner<>()
-                      .next(
-                          state,
-                          (versions, retained) ->
-                              Optional.of(
-                                  retained.wanted().stream()
-                                      .map(retained::awaitedRegions)
-                                      .toList()))),
+          bytes(() ->
+              new IncrementalRuleScanner<>()
+                  .next(
+                      state,
+                      (versions, retained) ->
+                          Optional.of(
+                              retained.wanted().stream().map(retained::awaitedRegions).toList()))),
           bytes(this::publish));
     }
 
@@ -124,7 +121,7 @@ class LongHistoryCostTest {
   private static List<Long> releaseAfter(int versions) {
     Fleet fleet = new Fleet(30, versions);
     // The first release fills the caches.
-    var unused = fleet.release();
+    var _ = fleet.release();
     return fleet.release();
   }
 

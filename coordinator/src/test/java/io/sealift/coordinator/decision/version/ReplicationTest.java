@@ -76,12 +76,11 @@ class ReplicationTest {
     assertThat(cluster.last.events())
         .filteredOn(event -> event.type().equals("io.sealift.version.released"))
         .singleElement()
-        .satisfies(
-            event ->
-                assertThat(event.data())
-                    .containsEntry("name", "web")
-                    .containsEntry("latest", 2)
-                    .containsKey("images"));
+        .satisfies(event ->
+            assertThat(event.data())
+                .containsEntry("name", "web")
+                .containsEntry("latest", 2)
+                .containsKey("images"));
   }
 
   @Test

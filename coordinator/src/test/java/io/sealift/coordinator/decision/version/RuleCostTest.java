@@ -116,12 +116,11 @@ class RuleCostTest {
 
   private long bytes(TestName web, Consumer<TestName> decision) {
     return LongStream.range(0, ROUNDS)
-        .map(
-            round -> {
-              long before = threads.getCurrentThreadAllocatedBytes();
-              decision.accept(web);
-              return threads.getCurrentThreadAllocatedBytes() - before;
-            })
+        .map(round -> {
+          long before = threads.getCurrentThreadAllocatedBytes();
+          decision.accept(web);
+          return threads.getCurrentThreadAllocatedBytes() - before;
+        })
         .sorted()
         .skip(ROUNDS / 2)
         .findFirst()

@@ -78,10 +78,9 @@ class UnreleasedVersionMessagesTest {
     cluster
         .state
         .regions()
-        .forEach(
-            region ->
-                agents.recordRegistration(
-                    TestAgents.agent("a-" + region, region, 4, 4, cluster.now), cluster.now));
+        .forEach(region ->
+            agents.recordRegistration(
+                TestAgents.agent("a-" + region, region, 4, 4, cluster.now), cluster.now));
     ProgressAggregator progress = new ProgressAggregator();
     ImageNameReader reader =
         new ImageNameReader(
@@ -105,10 +104,9 @@ class UnreleasedVersionMessagesTest {
             .get(0);
 
     assertThat(named.versions().get(0).regions())
-        .flatMap(
-            copy ->
-                copy.remedy().map(remedy -> remedy.appendTo(copy.reason().orElseThrow())).stream()
-                    .toList())
+        .flatMap(copy ->
+            copy.remedy().map(remedy -> remedy.appendTo(copy.reason().orElseThrow())).stream()
+                .toList())
         .contains("waits for a paused copy; to continue: sealift job resume " + job);
   }
 }

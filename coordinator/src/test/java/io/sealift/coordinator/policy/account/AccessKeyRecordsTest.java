@@ -235,10 +235,9 @@ class AccessKeyRecordsTest {
             List.of(
                 report(STOLEN, "pve1", 2),
                 send(STOLEN, new ImageVersionCommand.RemoveHost(removal))))
-        .allSatisfy(
-            outcome ->
-                assertThat(outcome.refusal().orElseThrow().message())
-                    .contains("reports with another access key"));
+        .allSatisfy(outcome ->
+            assertThat(outcome.refusal().orElseThrow().message())
+                .contains("reports with another access key"));
   }
 
   @Test
@@ -272,7 +271,7 @@ class AccessKeyRecordsTest {
     var statement = id.statement(web.versions.builds(id).findFirst().orElseThrow());
     Supplier<Command> signing =
         () -> new ImageVersionCommand.SignVersion("web:1", new TestPublisher().sign(statement));
-    IntStream.range(0, 8).forEach(unused -> send(STOLEN, signing.get()));
+    IntStream.range(0, 8).forEach(_ -> send(STOLEN, signing.get()));
     assertThat(web.version(1).signatures()).hasSize(4);
 
     cluster.done(ACME, signing.get());

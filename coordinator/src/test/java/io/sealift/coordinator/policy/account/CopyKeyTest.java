@@ -155,9 +155,8 @@ class CopyKeyTest {
                         .withSnapshotId(Optional.of(db.snapshots().get(0).value()))),
                 new SubmitCopy(
                     allowed.withImageId(Optional.of(image.imageId().value())), CopyOption.ECS)))
-        .allSatisfy(
-            command ->
-                assertThat(refusal(command)).contains("may only copy web in north-1, south-1"));
+        .allSatisfy(command ->
+            assertThat(refusal(command)).contains("may only copy web in north-1, south-1"));
     assertThat(send(KEY, new SubmitCopy(allowed)).refusal()).isEmpty();
   }
 
@@ -211,9 +210,8 @@ class CopyKeyTest {
                 cancel(owners),
                 new CatalogCommand.CancelCopy(
                     WEST.value(), owners.imageId().orElseThrow().value())))
-        .allSatisfy(
-            command ->
-                assertThat(refusal(command)).contains("only the jobs that it has submitted"));
+        .allSatisfy(command ->
+            assertThat(refusal(command)).contains("only the jobs that it has submitted"));
     assertThat(send(KEY, cancel(own)).refusal()).isEmpty();
   }
 

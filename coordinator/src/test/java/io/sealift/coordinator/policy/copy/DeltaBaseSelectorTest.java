@@ -328,11 +328,10 @@ final class DeltaBaseSelectorTest {
     assertThat(cluster.last.events())
         .filteredOn(event -> event.type().equals("io.sealift.target.available"))
         .singleElement()
-        .satisfies(
-            event ->
-                assertThat(event.data())
-                    .containsEntry("bytesTotal", 200L)
-                    .containsEntry("bytesTransferred", 107L));
+        .satisfies(event ->
+            assertThat(event.data())
+                .containsEntry("bytesTotal", 200L)
+                .containsEntry("bytesTransferred", 107L));
   }
 
   @Test

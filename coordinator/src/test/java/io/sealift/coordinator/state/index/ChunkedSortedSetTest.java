@@ -19,7 +19,7 @@ class ChunkedSortedSetTest {
   private record Item(int place, long version) {}
 
   private final ChunkedSortedSet<Item> chunks =
-      new ChunkedSortedSet<>(Comparator.comparing(Item::place));
+      new ChunkedSortedSet<>(Comparator.comparingInt(Item::place));
   private final TreeMap<Integer, Item> tree = new TreeMap<>();
 
   static LongStream seeds() {

@@ -119,13 +119,12 @@ class ImageIndexTest {
               && image.isFinished()
               && state.all(Share.class, Share.KIND).stream()
                   .filter(share -> share.account().equals(viewer))
-                  .anyMatch(
-                      share ->
-                          List.of(
-                                  Subject.of(image.imageId()),
-                                  Subject.of(image.version()),
-                                  Subject.of(image.version().nameId()))
-                              .contains(share.subject()));
+                  .anyMatch(share ->
+                      List.of(
+                              Subject.of(image.imageId()),
+                              Subject.of(image.version()),
+                              Subject.of(image.version().nameId()))
+                          .contains(share.subject()));
       if (image.region().equals(region)
           && at.contains(ImageStatusResolver.of(state, image))
           && ((own && why.contains(Relation.OWN)) || (shared && why.contains(Relation.SHARED)))) {

@@ -53,24 +53,21 @@ record ExpectedKeyRing(KeyRingAccepted accepted, List<KeyKnown> keys) {
     Stream<KeyDescription> newerKeys =
         keys.stream()
             .map(KeyKnown::description)
-            .flatMap(
-                journalKey ->
-                    ring
-                        .find(journalKey.keyId())
-                        .map(entry -> entry.key().describe(ring.region()))
-                        .filter(
-                            ringKey ->
-                                ringKey.revision() > journalKey.revision()
-                                    || ringKey.version() > journalKey.version())
-                        .stream());
+            .flatMap(journalKey ->
+                ring
+                    .find(journalKey.keyId())
+                    .map(entry -> entry.key().describe(ring.region()))
+                    .filter(ringKey ->
+                        ringKey.revision() > journalKey.revision()
+                            || ringKey.version() > journalKey.version())
+                    .stream());
     // Find the keys that the ring has destroyed without the journal knowing it yet. The journal
     // records a destruction by marking all versions of the key as lost.
     List<KeyId> destroyed =
         Stream.concat(
                 keys.stream()
-                    .filter(
-                        journalKey ->
-                            journalKey.lostVersions().size() < journalKey.description().version())
+                    .filter(journalKey ->
+                        journalKey.lostVersions().size() < journalKey.description().version())
                     .map(journalKey -> journalKey.description().keyId()),
                 accepted.needed().stream())
             .distinct()
@@ -78,10 +75,8 @@ record ExpectedKeyRing(KeyRingAccepted accepted, List<KeyKnown> keys) {
             .toList();
     Stream<KeyDescription> neededKeys =
         accepted.needed().stream()
-            .filter(
-                id ->
-                    keys.stream()
-                        .noneMatch(journalKey -> journalKey.description().keyId().equals(id)))
+            .filter(id ->
+                keys.stream().noneMatch(journalKey -> journalKey.description().keyId().equals(id)))
             .flatMap(id -> ring.find(id).stream())
             .map(entry -> entry.key().describe(ring.region()));
     return new KeyRingDifferences(

@@ -110,11 +110,10 @@ public final class KeyDirectiveTracker {
     return upgradeMessages.isEmpty()
         ? Optional.empty()
         : ringNeedsUpgrade()
-            .or(
-                () ->
-                    keyRing.keys().stream()
-                        .flatMap(entry -> needsUpgrade(entry.key().keyId()).stream())
-                        .findFirst());
+            .or(() ->
+                keyRing.keys().stream()
+                    .flatMap(entry -> needsUpgrade(entry.key().keyId()).stream())
+                    .findFirst());
   }
 
   /**

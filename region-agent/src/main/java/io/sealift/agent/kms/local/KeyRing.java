@@ -147,10 +147,9 @@ record KeyRing(KeyRingId ringId, RegionId region, List<Entry> keys, List<KeyId> 
     List<Instant> actualTimes =
         entry.map(existing -> existing.key().describe(region).versionTimes()).orElse(List.of());
     return IntStream.rangeClosed(1, expectedTimes.size())
-        .filter(
-            version ->
-                entry.filter(existing -> existing.hasVersion(version)).isEmpty()
-                    || !actualTimes.get(version - 1).equals(expectedTimes.get(version - 1)))
+        .filter(version ->
+            entry.filter(existing -> existing.hasVersion(version)).isEmpty()
+                || !actualTimes.get(version - 1).equals(expectedTimes.get(version - 1)))
         .boxed()
         .toList();
   }

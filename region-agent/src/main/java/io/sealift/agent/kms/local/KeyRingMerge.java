@@ -68,13 +68,12 @@ final class KeyRingMerge {
     // a version.
     List<byte[]> material =
         IntStream.rangeClosed(1, Math.max(key.version(), backupEntry.key().version()))
-            .mapToObj(
-                version ->
-                    (currentEntry.hasVersion(version) || version > backupEntry.key().version()
-                            ? currentEntry
-                            : backupEntry)
-                        .material()
-                        .get(version - 1))
+            .mapToObj(version ->
+                (currentEntry.hasVersion(version) || version > backupEntry.key().version()
+                        ? currentEntry
+                        : backupEntry)
+                    .material()
+                    .get(version - 1))
             .toList();
     if (backupEntry.key().version() > key.version()) {
       LocalKey mergedKey =
@@ -97,8 +96,7 @@ final class KeyRingMerge {
   }
 
   private static boolean hasAllChangesOf(LocalKey key, LocalKey other) {
-    return other.changes().isEmpty()
-        || key.hasApplied(other.changes().get(other.changes().size() - 1));
+    return other.changes().isEmpty() || key.hasApplied(other.changes().getLast());
   }
 
   private void addEntry(KeyRing.Entry entry, String description) {

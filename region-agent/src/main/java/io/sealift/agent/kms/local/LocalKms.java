@@ -81,11 +81,10 @@ public final class LocalKms implements Kms {
         keyRing
             .forSealing()
             .find(reference)
-            .orElseThrow(
-                () ->
-                    new KmsException(
-                        FailureCode.KEY_NOT_FOUND,
-                        "no key %s in region %s".formatted(reference, region)));
+            .orElseThrow(() ->
+                new KmsException(
+                    FailureCode.KEY_NOT_FOUND,
+                    "no key %s in region %s".formatted(reference, region)));
     LocalKey key = entry.key();
     key.requireUsableBy(caller);
     requireEnabled(key);
@@ -113,12 +112,11 @@ public final class LocalKms implements Kms {
         .cipher(wrapped.keyVersion())
         .open(wrapped.blob(), context.canonicalBytes())
         .map(DataKey::takeOwnershipOf)
-        .orElseThrow(
-            () ->
-                new KmsException(
-                    FailureCode.KEY_NOT_FOUND,
-                    "cannot unwrap the data key of %s: not wrapped by key %s for it"
-                        .formatted(context.resource(), wrapped.keyId())));
+        .orElseThrow(() ->
+            new KmsException(
+                FailureCode.KEY_NOT_FOUND,
+                "cannot unwrap the data key of %s: not wrapped by key %s for it"
+                    .formatted(context.resource(), wrapped.keyId())));
   }
 
   @Override
@@ -146,31 +144,30 @@ public final class LocalKms implements Kms {
     Instant now = clock.instant();
     Instant deletionAt = now.plus(waitingPeriod(task.deletionDays()));
     KeyRing updatedRing =
-        keyRing.change(
-            ring -> {
-              KeyRing.Entry entry = ring.require(keyId);
-              LocalKey key = entry.key();
-              key.requireOwnedBy(task.account());
-              if (key.hasApplied(task.head().taskId())) {
-                return ring;
-              }
-              LocalKey updatedKey =
-                  switch (task.action()) {
-                    case CREATE -> key;
-                    case ENABLE -> key.enabled();
-                    case DISABLE -> key.disabled();
-                    case SCHEDULE_DELETION -> key.pendingDeletion(deletionAt);
-                    case CANCEL_DELETION -> key.notPendingDeletion();
-                    case ROTATE -> key.rotated(now);
-                    case SET_ROTATION -> key.withRotationInterval(task.rotationSeconds(), now);
-                    case DESCRIBE -> key.withDescription(task.description());
-                  };
-              if (task.action().withdraws()) {
-                unsavedWithdrawals.put(task.head().taskId(), updatedKey);
-              }
-              return ring.with(
-                  entry.withKey(updatedKey.changedBy(task.head().taskId()), keyRing.newMaterial()));
-            });
+        keyRing.change(ring -> {
+          KeyRing.Entry entry = ring.require(keyId);
+          LocalKey key = entry.key();
+          key.requireOwnedBy(task.account());
+          if (key.hasApplied(task.head().taskId())) {
+            return ring;
+          }
+          LocalKey updatedKey =
+              switch (task.action()) {
+                case CREATE -> key;
+                case ENABLE -> key.enabled();
+                case DISABLE -> key.disabled();
+                case SCHEDULE_DELETION -> key.pendingDeletion(deletionAt);
+                case CANCEL_DELETION -> key.notPendingDeletion();
+                case ROTATE -> key.rotated(now);
+                case SET_ROTATION -> key.withRotationInterval(task.rotationSeconds(), now);
+                case DESCRIBE -> key.withDescription(task.description());
+              };
+          if (task.action().withdraws()) {
+            unsavedWithdrawals.put(task.head().taskId(), updatedKey);
+          }
+          return ring.with(
+              entry.withKey(updatedKey.changedBy(task.head().taskId()), keyRing.newMaterial()));
+        });
 
     return updatedRing.require(keyId).key().describe(region);
   }
@@ -229,23 +226,22 @@ public final class LocalKms implements Kms {
     requireInterval(task.rotationSeconds());
     Instant now = clock.instant();
     KeyRing updatedRing =
-        keyRing.change(
-            ring -> {
-              if (ring.destroyed().contains(keyId)) {
-                throw new KmsException(
-                    FailureCode.KEY_NOT_FOUND, "key %s was deleted".formatted(keyId));
-              }
-              Optional<KeyRing.Entry> existing = ring.find(keyId);
-              if (existing.isPresent()) {
-                existing.get().key().requireOwnedBy(account);
-                return ring;
-              }
-              return ring.with(
-                  new KeyRing.Entry(
-                      LocalKey.ofCustomer(keyId, account, task.description(), now)
-                          .withRotationInterval(task.rotationSeconds(), now),
-                      List.of(keyRing.newMaterial())));
-            });
+        keyRing.change(ring -> {
+          if (ring.destroyed().contains(keyId)) {
+            throw new KmsException(
+                FailureCode.KEY_NOT_FOUND, "key %s was deleted".formatted(keyId));
+          }
+          Optional<KeyRing.Entry> existing = ring.find(keyId);
+          if (existing.isPresent()) {
+            existing.get().key().requireOwnedBy(account);
+            return ring;
+          }
+          return ring.with(
+              new KeyRing.Entry(
+                  LocalKey.ofCustomer(keyId, account, task.description(), now)
+                      .withRotationInterval(task.rotationSeconds(), now),
+                  List.of(keyRing.newMaterial())));
+        });
     return updatedRing.require(keyId).key().describe(region);
   }
 

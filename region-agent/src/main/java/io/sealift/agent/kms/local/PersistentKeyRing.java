@@ -218,17 +218,16 @@ final class PersistentKeyRing {
       return;
     }
     create(localRing);
-    change(
-        current -> {
-          KeyRingMerge merge = new KeyRingMerge(current, localRing);
-          if (!merge.problems().isEmpty()) {
-            throw new KmsException(
-                FailureCode.KEY_SERVICE_UNAVAILABLE,
-                "%s and %s hold different key rings: move the wrong one away"
-                    .formatted(locator.directory(), locator));
-          }
-          return merge.result();
-        });
+    change(current -> {
+      KeyRingMerge merge = new KeyRingMerge(current, localRing);
+      if (!merge.problems().isEmpty()) {
+        throw new KmsException(
+            FailureCode.KEY_SERVICE_UNAVAILABLE,
+            "%s and %s hold different key rings: move the wrong one away"
+                .formatted(locator.directory(), locator));
+      }
+      return merge.result();
+    });
     try {
       locator.directory().removeRing();
       locator.passwords().deleteIfObsolete();

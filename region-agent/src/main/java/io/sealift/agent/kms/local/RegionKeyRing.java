@@ -112,9 +112,8 @@ public final class RegionKeyRing {
   public void create(IdSource ids) throws KmsException {
     List<KeyRing.Entry> builtInKeys =
         Stream.of(KeyReference.DEFAULT, KeyReference.SERVICE)
-            .map(
-                alias ->
-                    LocalKey.ofRegion(new KeyId(KeyId.PREFIX + ids.next()), alias, clock.instant()))
+            .map(alias ->
+                LocalKey.ofRegion(new KeyId(KeyId.PREFIX + ids.next()), alias, clock.instant()))
             .map(key -> new KeyRing.Entry(key, List.of(newMaterial())))
             .toList();
     persistentRing.create(
@@ -237,30 +236,28 @@ public final class RegionKeyRing {
    */
   KeyRing change(PersistentKeyRing.Change change) throws KmsException {
     ExpectedKeyRing expected = keyDirectives.expected();
-    return persistentRing.change(
-        currentRing -> {
-          KeyRing before = withDueChanges(expected, currentRing);
-          KeyRing after = change.apply(before);
-          before.requireRoomFor(after);
-          if (countVersions(after) > countVersions(before)
-              && !expected.missingKeys(before).isEmpty()) {
-            throw outdatedException();
-          }
-          boolean rotated =
-              countVersions(after) > countVersions(before)
-                  && after.keys().size() == before.keys().size();
-          if (rotated) {
-            refuseIf(keyDirectives.needsUpgrade(before));
-          }
-          if (rotated && !expected.accepted().mayRotate()) {
-            // Fail with a retryable code, because the task may have arrived before the directive
-            // that allows key rotation.
-            throw new KmsException(
-                FailureCode.KEY_SERVICE_UNAVAILABLE,
-                "the store of region %s may need a newer key ring".formatted(region()));
-          }
-          return after;
-        });
+    return persistentRing.change(currentRing -> {
+      KeyRing before = withDueChanges(expected, currentRing);
+      KeyRing after = change.apply(before);
+      before.requireRoomFor(after);
+      if (countVersions(after) > countVersions(before) && !expected.missingKeys(before).isEmpty()) {
+        throw outdatedException();
+      }
+      boolean rotated =
+          countVersions(after) > countVersions(before)
+              && after.keys().size() == before.keys().size();
+      if (rotated) {
+        refuseIf(keyDirectives.needsUpgrade(before));
+      }
+      if (rotated && !expected.accepted().mayRotate()) {
+        // Fail with a retryable code, because the task may have arrived before the directive
+        // that allows key rotation.
+        throw new KmsException(
+            FailureCode.KEY_SERVICE_UNAVAILABLE,
+            "the store of region %s may need a newer key ring".formatted(region()));
+      }
+      return after;
+    });
   }
 
   /**

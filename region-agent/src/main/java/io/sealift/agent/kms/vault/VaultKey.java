@@ -58,7 +58,7 @@ public final class VaultKey implements ExternalMasterKey {
     VaultKey key =
         new VaultKey(settings, new SimpleMeterRegistry(), SystemRuntime.INSTANCE.monotonic());
     byte[] context = new byte[1];
-    byte[] unused = key.open(key.seal(new byte[32], context), context);
+    var _ = key.open(key.seal(new byte[32], context), context);
   }
 
   @Override

@@ -50,10 +50,12 @@ public final class AgentIdLock implements AutoCloseable {
       Path file =
           Files.createDirectories(root.resolve("agents")).toRealPath().resolve(agentId + ".lock");
       Optional<AgentIdLock> lock = LOCKED_FILES.add(file) ? lock(file) : Optional.empty();
-      String messageFormat =
-          "cannot use the store as agent %s: an agent with this id is already running";
-      return lock.orElseThrow(
-          () -> new StoreException(FailureCode.STORE_FAILED, messageFormat.formatted(agentId)));
+
+      return lock.orElseThrow(() ->
+          new StoreException(
+              FailureCode.STORE_FAILED,
+              "cannot use the store as agent %s: an agent with this id is already running"
+                  .formatted(agentId)));
     } catch (IOException e) {
       throw StoreException.of("lock the region's store", e);
     }

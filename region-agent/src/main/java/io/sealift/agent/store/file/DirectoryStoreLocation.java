@@ -69,10 +69,8 @@ public record DirectoryStoreLocation(Path root) implements StoreLocation {
     // the problem.
     return Stream.ofNullable(root.resolve(StoreLayout.SNAPSHOTS_DIRECTORY).toFile().list())
         .flatMap(Stream::of)
-        .map(
-            snapshot ->
-                String.join(
-                    "/", StoreLayout.SNAPSHOTS_DIRECTORY, snapshot, StoreLayout.MANIFEST_FILE))
+        .map(snapshot ->
+            String.join("/", StoreLayout.SNAPSHOTS_DIRECTORY, snapshot, StoreLayout.MANIFEST_FILE))
         .toList();
   }
 
@@ -92,7 +90,7 @@ public record DirectoryStoreLocation(Path root) implements StoreLocation {
   public void createIdentityFile(byte[] content) throws StoreException {
     try {
       Directories.create(root);
-      boolean unused = AtomicFile.create(identityFile(), content);
+      var _ = AtomicFile.create(identityFile(), content);
     } catch (IOException e) {
       throw StoreException.of("use %s as a store".formatted(root), e);
     }
@@ -102,7 +100,7 @@ public record DirectoryStoreLocation(Path root) implements StoreLocation {
   public void replaceIdentityFile(byte[] content) throws StoreException {
     try {
       Path tempFile = root.resolve("store-" + UUID.randomUUID() + ".tmp");
-      boolean unused = AtomicFile.create(tempFile, content);
+      var _ = AtomicFile.create(tempFile, content);
       Files.move(
           tempFile,
           identityFile(),

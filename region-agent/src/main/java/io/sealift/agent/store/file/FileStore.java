@@ -56,7 +56,7 @@ public final class FileStore implements SegmentStore {
     this.snapshotsDirectory = root.resolve(StoreLayout.SNAPSHOTS_DIRECTORY);
     try {
       Directories.create(snapshotsDirectory);
-      boolean unused = Directories.syncIfWritable(root);
+      var _ = Directories.syncIfWritable(root);
       this.storeId = readStoreId(root);
       this.disk = new DiskReserve(root, reserveBytes);
       this.cache = new TransferCache(root, disk);
@@ -161,7 +161,7 @@ public final class FileStore implements SegmentStore {
     } catch (NoSuchFileException e) {
       return List.of();
     }
-    return entries;
+    return List.copyOf(entries);
   }
 
   private static boolean writtenBefore(Path entry, FileTime cutoff) throws IOException {
@@ -178,9 +178,8 @@ public final class FileStore implements SegmentStore {
     try {
       List<SegmentFileName> files =
           list(directory(snapshot)).stream()
-              .flatMap(
-                  entry ->
-                      StoreLayout.parseSegmentFileName(entry.getFileName().toString()).stream())
+              .flatMap(entry ->
+                  StoreLayout.parseSegmentFileName(entry.getFileName().toString()).stream())
               .filter(file -> file.segment() == segment)
               .toList();
       if (!files.isEmpty()) {

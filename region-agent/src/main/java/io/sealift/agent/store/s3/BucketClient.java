@@ -256,13 +256,12 @@ final class BucketClient implements ConditionalFileStorage, AutoCloseable {
    */
   void requireListable() throws StoreException {
     try {
-      client.listObjectsV2(
-          request ->
-              request
-                  .bucket(url.bucket())
-                  .prefix(url.key(ObjectNames.SNAPSHOTS_PREFIX))
-                  .maxKeys(1)
-                  .overrideConfiguration(config -> config.apiCallTimeout(SMALL_REQUEST_TIMEOUT)));
+      client.listObjectsV2(request ->
+          request
+              .bucket(url.bucket())
+              .prefix(url.key(ObjectNames.SNAPSHOTS_PREFIX))
+              .maxKeys(1)
+              .overrideConfiguration(config -> config.apiCallTimeout(SMALL_REQUEST_TIMEOUT)));
     } catch (SdkException e) {
       throw BucketErrors.of("list", url, e);
     }
@@ -275,12 +274,10 @@ final class BucketClient implements ConditionalFileStorage, AutoCloseable {
   Optional<String> expiringRule() throws StoreException {
     try {
       return client
-          .getBucketLifecycleConfiguration(
-              request ->
-                  request
-                      .bucket(url.bucket())
-                      .overrideConfiguration(
-                          config -> config.apiCallTimeout(SMALL_REQUEST_TIMEOUT)))
+          .getBucketLifecycleConfiguration(request ->
+              request
+                  .bucket(url.bucket())
+                  .overrideConfiguration(config -> config.apiCallTimeout(SMALL_REQUEST_TIMEOUT)))
           .rules()
           .stream()
           .filter(rule -> LifecycleRules.deletesBelow(rule, url.key("")))

@@ -72,16 +72,15 @@ public final class BucketConfig {
   public static Optional<BucketSettings> of(ConfigValues values) {
     return values
         .find(URL)
-        .map(
-            url ->
-                new BucketSettings(
-                    url,
-                    values.find(ENDPOINT),
-                    values.find(REGION),
-                    values.get(ADDRESSING),
-                    values.find(AUTHORITY),
-                    values.find(CREDENTIALS),
-                    MAX_SCRATCH_BYTES));
+        .map(url ->
+            new BucketSettings(
+                url,
+                values.find(ENDPOINT),
+                values.find(REGION),
+                values.get(ADDRESSING),
+                values.find(AUTHORITY),
+                values.find(CREDENTIALS),
+                MAX_SCRATCH_BYTES));
   }
 
   /**
@@ -91,10 +90,9 @@ public final class BucketConfig {
   public static ConfigCheck rejectBucketUrlIn(ConfigKey<Path> directory) {
     return values ->
         values.find(directory).filter(path -> path.startsWith("s3:")).stream()
-            .map(
-                path ->
-                    "%s: must be a directory; a bucket belongs in %s"
-                        .formatted(directory.name(), URL.name()))
+            .map(path ->
+                "%s: must be a directory; a bucket belongs in %s"
+                    .formatted(directory.name(), URL.name()))
             .toList();
   }
 

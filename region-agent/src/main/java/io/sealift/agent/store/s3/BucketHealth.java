@@ -121,11 +121,8 @@ final class BucketHealth {
   }
 
   Optional<String> outage() {
-    return readProblem.or(
-        () ->
-            writeProblem
-                .filter(failure -> failure.code().isOutage())
-                .map(StoreException::getMessage));
+    return readProblem.or(() ->
+        writeProblem.filter(failure -> failure.code().isOutage()).map(StoreException::getMessage));
   }
 
   /** Whether reads work. Ignores failing writes, because a full bucket still needs deletions. */

@@ -246,11 +246,10 @@ final class BucketStore implements SegmentStore {
         lostObjects,
         range ->
             find(() -> bucket.read(ObjectNames.segment(snapshot, file), range))
-                .orElseThrow(
-                    () ->
-                        new StoreException(
-                            FailureCode.SOURCE_CORRUPT,
-                            segment + " is missing from the region's store, or too short")),
+                .orElseThrow(() ->
+                    new StoreException(
+                        FailureCode.SOURCE_CORRUPT,
+                        segment + " is missing from the region's store, or too short")),
         firstRange);
   }
 
@@ -289,10 +288,8 @@ final class BucketStore implements SegmentStore {
             "the manifest of snapshot " + snapshot,
             0,
             () ->
-                find(
-                    () ->
-                        bucket.read(
-                            ObjectNames.manifest(snapshot), StoreLayout.MAX_MANIFEST_BYTES)))
+                find(() ->
+                    bucket.read(ObjectNames.manifest(snapshot), StoreLayout.MAX_MANIFEST_BYTES)))
         .map(ConditionalFileStorage.Content::bytes);
   }
 

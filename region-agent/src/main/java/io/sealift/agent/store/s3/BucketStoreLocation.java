@@ -45,7 +45,7 @@ public final class BucketStoreLocation implements StoreLocation {
       bucket.requireListable();
       requireNoExpiry();
       StoreIdentityFile.requireCurrentFormat(this);
-      boolean unused = hasConditionalWrites();
+      var _ = hasConditionalWrites();
     } catch (StoreException e) {
       if (e.code().isOutage() && BucketErrors.permanentProblem(e).isPresent()) {
         throw new StoreException(FailureCode.STORE_FAILED, String.valueOf(e.getMessage()), e);
@@ -112,7 +112,7 @@ public final class BucketStoreLocation implements StoreLocation {
 
   @Override
   public void createIdentityFile(byte[] content) throws StoreException {
-    boolean unused =
+    var _ =
         bucket.create(
             StoreLayout.IDENTITY_FILE, RequestBody.fromBytes(content), hasConditionalWrites());
   }

@@ -81,9 +81,8 @@ final class DiskBufferedObjectCache {
 
   void closeIdle() {
     Instant cutoff = clock.instant().minus(IDLE_TIMEOUT);
-    remove(
-            (name, cachedObject) ->
-                cachedObject.referenceCount.get() == 1 && !cachedObject.usedAt.isAfter(cutoff))
+    remove((name, cachedObject) ->
+            cachedObject.referenceCount.get() == 1 && !cachedObject.usedAt.isAfter(cutoff))
         .forEach(RefCountedObject::close);
   }
 
@@ -91,9 +90,8 @@ final class DiskBufferedObjectCache {
     List<RefCountedObject> removed = new ArrayList<>();
     objects
         .entrySet()
-        .removeIf(
-            entry ->
-                filter.test(entry.getKey(), entry.getValue()) && removed.add(entry.getValue()));
+        .removeIf(entry ->
+            filter.test(entry.getKey(), entry.getValue()) && removed.add(entry.getValue()));
     return removed;
   }
 

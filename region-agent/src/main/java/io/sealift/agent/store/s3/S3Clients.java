@@ -80,11 +80,10 @@ public final class S3Clients {
             // TLS, protects an upload.
             .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
             .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
-            .overrideConfiguration(
-                config ->
-                    config
-                        .retryStrategy(RetryMode.STANDARD)
-                        .addExecutionInterceptor(new RequestCounter(meters)));
+            .overrideConfiguration(config ->
+                config
+                    .retryStrategy(RetryMode.STANDARD)
+                    .addExecutionInterceptor(new RequestCounter(meters)));
     endpoint.ifPresent(builder::endpointOverride);
     return builder.build();
   }
@@ -93,13 +92,12 @@ public final class S3Clients {
     try {
       return settings
           .endpoint()
-          .or(
-              () ->
-                  Stream.of("AWS_ENDPOINT_URL_S3", "AWS_ENDPOINT_URL")
-                      .map(System::getenv)
-                      .filter(text -> text != null && !text.isBlank())
-                      .findFirst()
-                      .map(BucketConfig::parseEndpoint));
+          .or(() ->
+              Stream.of("AWS_ENDPOINT_URL_S3", "AWS_ENDPOINT_URL")
+                  .map(System::getenv)
+                  .filter(text -> text != null && !text.isBlank())
+                  .findFirst()
+                  .map(BucketConfig::parseEndpoint));
     } catch (IllegalArgumentException e) {
       throw new StoreException(FailureCode.STORE_FAILED, "AWS_ENDPOINT_URL " + e.getMessage(), e);
     }

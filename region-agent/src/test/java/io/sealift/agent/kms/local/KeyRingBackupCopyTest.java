@@ -53,9 +53,8 @@ class KeyRingBackupCopyTest {
   }
 
   private void rotate() throws KmsException {
-    directory.change(
-        ring ->
-            ring.with(ring.require(KEY).withKey(ring.require(KEY).key().rotated(NOW), material())));
+    directory.change(ring ->
+        ring.with(ring.require(KEY).withKey(ring.require(KEY).key().rotated(NOW), material())));
   }
 
   private void putBack(KeyRingBackupCopy copy) throws IOException {
@@ -87,12 +86,11 @@ class KeyRingBackupCopyTest {
     KeyRing newest = directory.change(ring -> ring.with(entry(LATER)));
     KeyRingBackupCopy backup = KeyRingBackupCopy.read(place());
     putBack(older);
-    directory.change(
-        ring ->
-            ring.with(
-                new KeyRing.Entry(
-                    ring.require(KEY).key().disabled().changedBy(new TaskId("t-1")),
-                    ring.require(KEY).material())));
+    directory.change(ring ->
+        ring.with(
+            new KeyRing.Entry(
+                ring.require(KEY).key().disabled().changedBy(new TaskId("t-1")),
+                ring.require(KEY).material())));
 
     assertThat(backup.restoreTo(place(), NOW).changes())
         .containsExactly("brought back version 2 of key key-a, key key-b");

@@ -103,14 +103,13 @@ class KeyRingBucketIT extends KmsContract {
     for (String name : List.of("a", "b", "c")) {
       KeyRingLocator locator = place(name);
       agents.add(
-          new FutureTask<>(
-              () -> {
-                Kms kms = agent(locator);
-                for (int key = 0; key < 5; key++) {
-                  create(kms, new KeyId("key-" + name + key), OWNER);
-                }
-                return kms;
-              }));
+          new FutureTask<>(() -> {
+            Kms kms = agent(locator);
+            for (int key = 0; key < 5; key++) {
+              create(kms, new KeyId("key-" + name + key), OWNER);
+            }
+            return kms;
+          }));
     }
     agents.forEach(agent -> new Thread(agent).start());
     for (FutureTask<Kms> agent : agents) {
@@ -159,11 +158,8 @@ class KeyRingBucketIT extends KmsContract {
     agent(place("two")).unwrap(older, CONTEXT).close();
 
     stale.restoreTo(local, NOW);
-    assertThatThrownBy(
-            () ->
-                agent(
-                    KeyRingLocator.of(
-                        KeyRingSettings.in(home.resolve("one")), bucket::sharedFiles)))
+    assertThatThrownBy(() ->
+            agent(KeyRingLocator.of(KeyRingSettings.in(home.resolve("one")), bucket::sharedFiles)))
         .hasMessageContaining("keys.vault settings");
     assertThat(customerKeys(kms())).hasSize(1);
 

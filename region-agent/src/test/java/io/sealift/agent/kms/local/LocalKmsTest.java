@@ -245,10 +245,9 @@ class LocalKmsTest extends KeyVersionContract {
     try (Stream<Path> files = Files.list(home.resolve("keys"))) {
       assertThat(files)
           .hasSize(3)
-          .allSatisfy(
-              file ->
-                  assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
-                      .isEqualTo("rw-------"));
+          .allSatisfy(file ->
+              assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
+                  .isEqualTo("rw-------"));
     }
   }
 

@@ -28,7 +28,7 @@ class NewerKeyRingTest {
 
   NewerKeyRingTest(@TempDir Path root) throws Exception {
     locator = KeyRingLocator.in(root.resolve("keys"));
-    var unused = LoneKms.ring(locator, new RegionId("north"), Clock.systemUTC()).keyService();
+    var _ = LoneKms.ring(locator, new RegionId("north"), Clock.systemUTC()).keyService();
     backup = KeyRingBackupCopy.read(locator);
     file = root.resolve("keys").resolve(KeyRingStorage.RING_FILE);
   }

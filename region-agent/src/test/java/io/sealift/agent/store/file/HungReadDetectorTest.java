@@ -56,14 +56,12 @@ class HungReadDetectorTest {
 
   @AfterEach
   void letReadsReturn() throws Exception {
-    until(
-        () -> {
-          new RandomAccessFile(pipe.toFile(), "rw").close();
-          // A probe must not write while the directory is deleted.
-          return Thread.getAllStackTraces().keySet().stream()
-              .noneMatch(
-                  thread -> readers.contains(thread) || thread.getName().equals("store-probe"));
-        });
+    until(() -> {
+      new RandomAccessFile(pipe.toFile(), "rw").close();
+      // A probe must not write while the directory is deleted.
+      return Thread.getAllStackTraces().keySet().stream()
+          .noneMatch(thread -> readers.contains(thread) || thread.getName().equals("store-probe"));
+    });
   }
 
   @Test
@@ -146,11 +144,10 @@ class HungReadDetectorTest {
   }
 
   private void watchUntil(Callable<Boolean> condition) throws Exception {
-    until(
-        () -> {
-          watch();
-          return condition.call();
-        });
+    until(() -> {
+      watch();
+      return condition.call();
+    });
   }
 
   private Optional<StoreException> refusal(SegmentFileName file) {

@@ -54,10 +54,9 @@ class StoreIdentityFileTest {
   @Test
   void aStoreBelongsToOneRegion() throws Exception {
     open(directory);
-    assertThatThrownBy(
-            () ->
-                StoreIdentityFile.open(
-                    new DirectoryStoreLocation(directory), SOUTH, new RandomIdSource()))
+    assertThatThrownBy(() ->
+            StoreIdentityFile.open(
+                new DirectoryStoreLocation(directory), SOUTH, new RandomIdSource()))
         .hasMessage("cannot use %s as region south's store: it is region north's store", directory);
   }
 

@@ -331,9 +331,8 @@ class BucketStoreIT extends SegmentStoreContract {
             .expiration(expiry -> expiry.days(30))
             .build();
     try (S3Client client = server.client()) {
-      client.putBucketLifecycleConfiguration(
-          request ->
-              request.bucket(S3Server.BUCKET).lifecycleConfiguration(all -> all.rules(rule)));
+      client.putBucketLifecycleConfiguration(request ->
+          request.bucket(S3Server.BUCKET).lifecycleConfiguration(all -> all.rules(rule)));
     }
 
     assertFails(

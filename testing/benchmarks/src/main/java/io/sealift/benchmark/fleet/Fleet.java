@@ -96,11 +96,10 @@ final class Fleet implements AutoCloseable {
     api =
         network
             .host(HEAD_OFFICE)
-            .call(
-                () ->
-                    new ApiClient(
-                        logins.find(Optional.empty(), Optional.empty()).settings(),
-                        Duration.ofSeconds(30)));
+            .call(() ->
+                new ApiClient(
+                    logins.find(Optional.empty(), Optional.empty()).settings(),
+                    Duration.ofSeconds(30)));
     awaitAgents();
   }
 
@@ -171,17 +170,16 @@ final class Fleet implements AutoCloseable {
             .toArray(String[]::new);
     return network
         .host(site)
-        .start(
-            () -> {
-              StringWriter text = new StringWriter();
-              PrintWriter out = new PrintWriter(text);
-              int code =
-                  Sealift.programFor(environment(user), InputStream.nullInputStream(), words)
-                      .setOut(out)
-                      .setErr(out)
-                      .execute(words);
-              return new Output(code, text.toString());
-            });
+        .start(() -> {
+          StringWriter text = new StringWriter();
+          PrintWriter out = new PrintWriter(text);
+          int code =
+              Sealift.programFor(environment(user), InputStream.nullInputStream(), words)
+                  .setOut(out)
+                  .setErr(out)
+                  .execute(words);
+          return new Output(code, text.toString());
+        });
   }
 
   private Map<String, String> environment(String user) {
@@ -211,12 +209,11 @@ final class Fleet implements AutoCloseable {
    * Returns the milliseconds of one request from the head office, so without the uplink's queue.
    */
   double timeRequest() throws IOException, InterruptedException {
-    return ask(
-        api -> {
-          long start = System.nanoTime();
-          api.call(RegionApi.LIST_REGIONS);
-          return (System.nanoTime() - start) / 1e6;
-        });
+    return ask(api -> {
+      long start = System.nanoTime();
+      api.call(RegionApi.LIST_REGIONS);
+      return (System.nanoTime() - start) / 1e6;
+    });
   }
 
   /** Returns the problems that {@link #await} has seen since the last call. */

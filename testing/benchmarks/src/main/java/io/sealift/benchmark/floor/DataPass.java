@@ -40,10 +40,9 @@ public enum DataPass {
   public static List<Case> cases(TestImage dense, TestImage content, Path directory) {
     Path written = directory.resolve("written");
     return Stream.of(values())
-        .map(
-            part ->
-                new Case(part.label, () -> part.run(dense, content.file(), written))
-                    .writesImage(part == WRITE))
+        .map(part ->
+            new Case(part.label, () -> part.run(dense, content.file(), written))
+                .writesImage(part == WRITE))
         .toList();
   }
 

@@ -93,7 +93,7 @@ final class DelayedLink {
     for (long left; (left = packet.arrivalNanos() - System.nanoTime()) > 0; ) {
       LockSupport.parkNanos(left);
     }
-    var unused = call("write", device, packet.bytes(), (long) packet.bytes().length);
+    var _ = call("write", device, packet.bytes(), (long) packet.bytes().length);
   }
 
   private static Thread daemon(Runnable work) {

@@ -59,6 +59,6 @@ public record ResticOverLink(TwoSites sites, Path directory) {
   }
 
   private void run(NetworkHost host, String command) throws IOException, InterruptedException {
-    var unused = host.shell("cd '%s'; %s; %s".formatted(directory, VARIABLES, command));
+    var _ = host.shell("cd '%s'; %s; %s".formatted(directory, VARIABLES, command));
   }
 }

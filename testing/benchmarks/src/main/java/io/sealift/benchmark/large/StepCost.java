@@ -31,13 +31,12 @@ public record StepCost(
 
   /** Adds the values of each role to a table. */
   public void addRoles(ResultGroupBuilder table, long dataBytes) {
-    roles.forEach(
-        (role, used) -> {
-          table.add(role + ", CPU time", used.cpuSeconds(), "s");
-          table.add(role + ", CPU time per GiB", used.cpuSeconds() * GIB / dataBytes, "s");
-          table.add(role + ", disk writes", used.writtenBytes() / MIB, "MiB");
-          table.add(role + ", peak memory", used.peakBytes() / MIB, "MiB");
-        });
+    roles.forEach((role, used) -> {
+      table.add(role + ", CPU time", used.cpuSeconds(), "s");
+      table.add(role + ", CPU time per GiB", used.cpuSeconds() * GIB / dataBytes, "s");
+      table.add(role + ", disk writes", used.writtenBytes() / MIB, "MiB");
+      table.add(role + ", peak memory", used.peakBytes() / MIB, "MiB");
+    });
   }
 
   /** Returns all values as a progress line. */
@@ -49,16 +48,15 @@ public record StepCost(
                 "%.1f s, link %.2f MiB; CPU s/written MiB/peak MiB",
                 seconds,
                 linkBytes / MIB));
-    roles.forEach(
-        (role, used) ->
-            line.append(
-                String.format(
-                    Locale.ROOT,
-                    ", %s %.1f/%.0f/%.0f",
-                    role,
-                    used.cpuSeconds(),
-                    used.writtenBytes() / MIB,
-                    used.peakBytes() / MIB)));
+    roles.forEach((role, used) ->
+        line.append(
+            String.format(
+                Locale.ROOT,
+                ", %s %.1f/%.0f/%.0f",
+                role,
+                used.cpuSeconds(),
+                used.writtenBytes() / MIB,
+                used.peakBytes() / MIB)));
     return line.toString();
   }
 }

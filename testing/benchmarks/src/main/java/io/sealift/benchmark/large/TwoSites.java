@@ -334,7 +334,7 @@ public final class TwoSites implements AutoCloseable {
                 site, List.of(UserCommands.launcher(), program, "--config", files + ".properties"))
             .redirectErrorStream(true)
             .redirectOutput(Path.of(files + ".log").toFile());
-    servers.computeIfAbsent(role, unused -> new ArrayList<>()).add(site.host().spawn(server));
+    servers.computeIfAbsent(role, _ -> new ArrayList<>()).add(site.host().spawn(server));
   }
 
   private JsonNode json(String line) throws IOException, InterruptedException {

@@ -53,11 +53,10 @@ public sealed interface Requirement {
     public Optional<Judgement> judge(List<Outcome> outcomes) {
       return outcomes.stream()
           .filter(outcome -> outcome.name().equals(product))
-          .flatMap(
-              outcome ->
-                  outcome instanceof Outcome.Value value
-                      ? Stream.of(value.value())
-                      : Stream.<Double>empty())
+          .flatMap(outcome ->
+              outcome instanceof Outcome.Value value
+                  ? Stream.of(value.value())
+                  : Stream.<Double>empty())
           .findFirst()
           .map(value -> new Judgement(this, value, isMost ? value <= limit : value >= limit));
     }

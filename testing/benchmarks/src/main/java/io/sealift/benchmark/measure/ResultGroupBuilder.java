@@ -66,10 +66,8 @@ public final class ResultGroupBuilder {
       String unit,
       Optional<Double> max) {
     series(name)
-        .flatMap(
-            ours ->
-                series(other)
-                    .map(theirs -> value.applyAsDouble(ours) / value.applyAsDouble(theirs)))
+        .flatMap(ours ->
+            series(other).map(theirs -> value.applyAsDouble(ours) / value.applyAsDouble(theirs)))
         .ifPresent(ratio -> add(name + " / " + other, ratio, unit, max));
   }
 

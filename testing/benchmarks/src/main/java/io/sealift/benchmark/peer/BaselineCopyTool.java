@@ -49,10 +49,8 @@ public enum BaselineCopyTool {
   /** Why the program cannot be measured on this machine. Empty if it can. */
   public Optional<String> missing() {
     return Stream.of(main, other)
-        .flatMap(
-            program ->
-                Programs.missing(program, program.equals("socat") ? "socat" : debianPackage)
-                    .stream())
+        .flatMap(program ->
+            Programs.missing(program, program.equals("socat") ? "socat" : debianPackage).stream())
         .findFirst();
   }
 

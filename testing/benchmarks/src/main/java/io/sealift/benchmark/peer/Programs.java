@@ -69,7 +69,7 @@ public final class Programs {
               .redirectError(ProcessBuilder.Redirect.appendTo(output)));
     }
 
-    builders.get(builders.size() - 1).redirectOutput(ProcessBuilder.Redirect.appendTo(output));
+    builders.getLast().redirectOutput(ProcessBuilder.Redirect.appendTo(output));
     return new RunningPipeline(
         ProcessBuilder.startPipeline(builders), commands.get(0), output.toPath());
   }

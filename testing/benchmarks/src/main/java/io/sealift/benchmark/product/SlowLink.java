@@ -52,7 +52,7 @@ public final class SlowLink implements AutoCloseable {
     listeners.add(near);
     try (ServerSocket free = listen()) {
       Route route = new Route(near.getLocalPort(), free.getLocalPort());
-      var unused = threads.submit(() -> accept(near, route.farPort()));
+      var _ = threads.submit(() -> accept(near, route.farPort()));
       return route;
     }
   }
@@ -122,14 +122,14 @@ public final class SlowLink implements AutoCloseable {
         long nanos = TimeUnit.SECONDS.toNanos(read) / bytesPerSecond;
         long sentAt = busyUntil.updateAndGet(end -> Math.max(end, System.nanoTime()) + nanos);
         forwarded.addAndGet(read);
-        var unused = line.submit(() -> writeAt(sentAt + delayNanos, to, chunk));
+        var _ = line.submit(() -> writeAt(sentAt + delayNanos, to, chunk));
         // Like a router, the link buffers a little, so that a late thread does not leave it idle.
         waitUntil(sentAt - delayNanos);
       }
       return null;
     } finally {
       long end = System.nanoTime() + outageLeft().toNanos() + 3 * delayNanos;
-      var unused = line.submit(() -> closeAt(end, to));
+      var _ = line.submit(() -> closeAt(end, to));
       line.shutdown();
     }
   }

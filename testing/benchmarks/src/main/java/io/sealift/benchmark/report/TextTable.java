@@ -90,6 +90,7 @@ public final class TextTable {
             : "");
   }
 
+  @SuppressWarnings("AnnotateFormatMethod") // @FormatMethod is not on the class path.
   private static String line(String format, Object... values) {
     return String.format(Locale.ROOT, format, values).stripTrailing() + "\n";
   }

@@ -161,15 +161,13 @@ final class BrokerlessEngine {
     decider.advance(changes, now);
     changes.records().values().forEach(record -> record.ifPresent(entities::encode));
     records += changes.records().size();
-    liveRecords.ifPresent(
-        live ->
-            changes
-                .records()
-                .forEach(
-                    (key, record) -> {
-                      live.remove(key);
-                      record.ifPresent(entity -> live.put(key, entity));
-                    }));
+    liveRecords.ifPresent(live ->
+        changes
+            .records()
+            .forEach((key, record) -> {
+              live.remove(key);
+              record.ifPresent(entity -> live.put(key, entity));
+            }));
     TaskTicketIssuer tickets =
         new TaskTicketIssuer(signer::sign, signer.now(), EnginePolicy.TICKET_VALIDITY);
     TaskMessageFactory factory = new TaskMessageFactory(state, tickets, ENTRIES);

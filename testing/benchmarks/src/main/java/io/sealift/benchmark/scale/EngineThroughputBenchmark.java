@@ -85,7 +85,7 @@ final class EngineThroughputBenchmark {
   Speed measure() throws IOException {
     submitCopies();
     hearAgents();
-    Speed unused = run(size.decidedTasks() / 2);
+    var _ = run(size.decidedTasks() / 2);
     return run(size.decidedTasks());
   }
 

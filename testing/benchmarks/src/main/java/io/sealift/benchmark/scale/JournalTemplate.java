@@ -132,7 +132,7 @@ final class JournalTemplate {
         }
         Duration age = Duration.ofSeconds(copies - copy);
         for (int i = 0; i < records.size(); i++) {
-          Future<RecordMetadata> unused =
+          Future<RecordMetadata> _ =
               producer.send(
                   new ProducerRecord<>(
                       Topics.DEFAULT.journal(),

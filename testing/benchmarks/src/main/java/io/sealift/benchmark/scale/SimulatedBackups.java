@@ -79,10 +79,9 @@ final class SimulatedBackups {
     var label = new SealedBackup.Label(Optional.empty(), "begun-1", hash, now);
     List<BackupRotation.RemoteSite> branches =
         sites.stream()
-            .map(
-                site ->
-                    new BackupRotation.RemoteSite(
-                        site, Optional.ofNullable(held.get(site)), false, true))
+            .map(site ->
+                new BackupRotation.RemoteSite(
+                    site, Optional.ofNullable(held.get(site)), false, true))
             .toList();
     YearMonth month = YearMonth.from(now.atZone(ZoneOffset.UTC));
     for (RegionId site :

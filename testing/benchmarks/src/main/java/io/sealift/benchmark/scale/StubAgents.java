@@ -107,15 +107,14 @@ final class StubAgents {
           attempt,
           agent,
           prepare.snapshots().stream()
-              .map(
-                  plan ->
-                      new PreparedSnapshot(
-                          plan.snapshotId(),
-                          new DataKeyId(DataKeyId.PREFIX + ids.next()),
-                          new WrappedKey(
-                              new KeyId(KeyId.PREFIX + "bench"),
-                              1,
-                              Base64.getEncoder().encodeToString(randomBytes(60)))))
+              .map(plan ->
+                  new PreparedSnapshot(
+                      plan.snapshotId(),
+                      new DataKeyId(DataKeyId.PREFIX + ids.next()),
+                      new WrappedKey(
+                          new KeyId(KeyId.PREFIX + "bench"),
+                          1,
+                          Base64.getEncoder().encodeToString(randomBytes(60)))))
               .toList());
     }
     if (task instanceof TaskMessage.CopySegment copy) {

@@ -24,7 +24,6 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -32,7 +31,6 @@ import org.apache.kafka.clients.consumer.AcknowledgeType;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.clients.producer.RecordMetadata;
 
 /**
  * Measures how long the agents of one region wait for their first task. Only the part that takes
@@ -165,7 +163,7 @@ final class TaskIntakeBenchmark {
                 new CopyJobId(CopyJobId.PREFIX + ids.next()),
                 REGION);
         TaskMessage task = new TaskMessage.DeleteSnapshots(head, List.of(), List.of());
-        Future<RecordMetadata> unused =
+        var _ =
             producer.send(
                 new ProducerRecord<>(
                     Topics.DEFAULT.copyTasks(REGION), head.taskId().value(), codec.encode(task)));

@@ -100,17 +100,13 @@ class ArchitectureTest {
             "OpenWorkIndex.openTargets");
     assertThat(
             ALL.stream()
-                .filter(
-                    type ->
-                        type.getPackageName().matches("io.sealift.coordinator.(decision|policy).*"))
+                .filter(type ->
+                    type.getPackageName().matches("io.sealift.coordinator.(decision|policy).*"))
                 .flatMap(type -> type.getMethodCallsFromSelf().stream())
-                .filter(
-                    call ->
-                        scans.contains(
-                            call.getTargetOwner().getSimpleName() + "." + call.getName()))
-                .map(
-                    call ->
-                        call.getOriginOwner().getSimpleName() + "." + call.getOrigin().getName()))
+                .filter(call ->
+                    scans.contains(call.getTargetOwner().getSimpleName() + "." + call.getName()))
+                .map(call ->
+                    call.getOriginOwner().getSimpleName() + "." + call.getOrigin().getName()))
         .containsOnly(
             "AccessKeyRecords.jobs", // Jobs, when an access key is disabled.
             "AccessKeyRecords.mismatchReports", // These reports, when an access key ends.

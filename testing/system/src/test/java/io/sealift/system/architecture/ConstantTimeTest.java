@@ -28,11 +28,8 @@ class ConstantTimeTest {
   private static Stream<JavaCodeUnit> codeThat(Predicate<MethodCallTarget> calls) {
     return ArchitectureTest.ALL.stream()
         .flatMap(type -> type.getCodeUnits().stream())
-        .filter(
-            unit ->
-                unit.getMethodCallsFromSelf().stream()
-                    .map(JavaMethodCall::getTarget)
-                    .anyMatch(calls));
+        .filter(unit ->
+            unit.getMethodCallsFromSelf().stream().map(JavaMethodCall::getTarget).anyMatch(calls));
   }
 
   private static boolean makesSecret(MethodCallTarget target) {
@@ -62,10 +59,9 @@ class ConstantTimeTest {
     assertThat(
             codeThat(ConstantTimeTest::makesSecret)
                 .filter(unit -> !unit.getFullName().startsWith(CLIENT_SIDE + "("))
-                .filter(
-                    unit ->
-                        unit.getMethodCallsFromSelf().stream()
-                            .anyMatch(call -> endsEarly(call.getTarget())))
+                .filter(unit ->
+                    unit.getMethodCallsFromSelf().stream()
+                        .anyMatch(call -> endsEarly(call.getTarget())))
                 .map(JavaCodeUnit::getFullName))
         .isEmpty();
   }
@@ -102,11 +98,9 @@ class ConstantTimeTest {
   @Test
   void everyAuthenticatorAsksOneOfThem() {
     assertThat(
-            codeThat(
-                    target ->
-                        target.getOwner().getPackageName().equals(SIGNATURES)
-                            && Set.of("matches", "equal", "isSignedWith")
-                                .contains(target.getName()))
+            codeThat(target ->
+                    target.getOwner().getPackageName().equals(SIGNATURES)
+                        && Set.of("matches", "equal", "isSignedWith").contains(target.getName()))
                 .map(unit -> unit.getOwner().getSimpleName())
                 .filter(name -> name.endsWith("Authenticator")))
         .contains(

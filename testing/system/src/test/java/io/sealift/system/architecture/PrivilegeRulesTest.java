@@ -39,11 +39,10 @@ class PrivilegeRulesTest {
   private static Stream<String> usersOf(String members, String packages) {
     return ArchitectureTest.ALL.stream()
         .filter(type -> type.getPackageName().matches("io.sealift." + packages))
-        .filter(
-            type ->
-                type.getAccessesFromSelf().stream()
-                    .map(PrivilegeRulesTest::name)
-                    .anyMatch(name -> name.matches(members)))
+        .filter(type ->
+            type.getAccessesFromSelf().stream()
+                .map(PrivilegeRulesTest::name)
+                .anyMatch(name -> name.matches(members)))
         .map(type -> type.getName().replaceAll(".*\\.|\\$.*", ""));
   }
 

@@ -47,7 +47,7 @@ class AttackIT {
   }
 
   /** A kind of attack; without attacks where the cluster's files or Kafka cannot be reached. */
-  private record Kind(String name, Optional<Attacks> attacks) {
+  record Kind(String name, Optional<Attacks> attacks) {
     Kind(String name, Attacks attacks) {
       this(name, Optional.of(attacks));
     }
@@ -66,13 +66,12 @@ class AttackIT {
   void start(@TempDir Path given) throws Exception {
     work = given;
     Map<String, String> environment = new HashMap<>();
-    PROPERTIES.forEach(
-        (property, variable) -> {
-          String value = System.getProperty(property, "");
-          if (!value.isEmpty()) {
-            environment.put(variable, value);
-          }
-        });
+    PROPERTIES.forEach((property, variable) -> {
+      String value = System.getProperty(property, "");
+      if (!value.isEmpty()) {
+        environment.put(variable, value);
+      }
+    });
     directory = path("sealift.attack.dir");
     if (environment.isEmpty() && directory.isEmpty()) {
 
@@ -89,7 +88,7 @@ class AttackIT {
     made = Optional.of(new Scene(settings, files));
   }
 
-  Stream<Kind> kinds() {
+  private Stream<Kind> kinds() {
     Scene scene = made.orElseThrow();
     Optional<Path> local = directory.filter(d -> Files.isDirectory(d.resolve("regions")));
     Optional<Path> kafka =

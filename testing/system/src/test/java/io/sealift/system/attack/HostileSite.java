@@ -143,8 +143,7 @@ final class HostileSite implements AutoCloseable {
   }
 
   void readTask() throws MessageFormatException {
-    TaskMessage unused =
-        last(Topics.DEFAULT.copyTasks(region), TaskMessage.class, TaskMessage.class);
+    var _ = last(Topics.DEFAULT.copyTasks(region), TaskMessage.class, TaskMessage.class);
   }
 
   void fetchKey() throws FailureException {

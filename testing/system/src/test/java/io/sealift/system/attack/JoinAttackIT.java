@@ -92,13 +92,11 @@ class JoinAttackIT {
             client
                 .get("/v1/certificates")
                 .path("certificates")
-                .forEach(
-                    each ->
-                        expiries
-                            .computeIfAbsent(
-                                each.path("holder").asText(),
-                                holder -> ConcurrentHashMap.newKeySet())
-                            .add(Instant.parse(each.path("expiresAt").asText()))));
+                .forEach(each ->
+                    expiries
+                        .computeIfAbsent(
+                            each.path("holder").asText(), holder -> ConcurrentHashMap.newKeySet())
+                        .add(Instant.parse(each.path("expiresAt").asText()))));
     image = client.importImage("north", "web", disk);
   }
 
@@ -254,24 +252,20 @@ class JoinAttackIT {
     Awaitility.await()
         .atMost(LIFETIME.multipliedBy(3))
         .pollInterval(Duration.ofSeconds(5))
-        .untilAsserted(
-            () -> {
-              client.awaitSucceeded(client.submit(ClusterClient.newCopy(small, "north", "south")));
-              assertThat(expiries.values())
-                  .hasSize(5)
-                  .allMatch(
-                      ends -> ends.size() > 3 && Collections.min(ends).isBefore(Instant.now()));
-            });
+        .untilAsserted(() -> {
+          client.awaitSucceeded(client.submit(ClusterClient.newCopy(small, "north", "south")));
+          assertThat(expiries.values())
+              .hasSize(5)
+              .allMatch(ends -> ends.size() > 3 && Collections.min(ends).isBefore(Instant.now()));
+        });
     watch.close();
     // Every client needs new connections now, and its first certificate has expired.
     sites.stop(Role.KAFKA);
     sites.start(Role.KAFKA);
     Awaitility.await()
         .atMost(ClusterClient.TIMEOUT)
-        .until(
-            () ->
-                sites.terminal().runHere("job", "limit", slowJob, "--max-rate", "1G").exitCode()
-                    == 0);
+        .until(() ->
+            sites.terminal().runHere("job", "limit", slowJob, "--max-rate", "1G").exitCode() == 0);
 
     client.awaitSucceeded(slowJob);
     assertThat(client.get("/v1/jobs").path("jobs"))

@@ -167,20 +167,19 @@ record KafkaAttacks(Scene scene, Properties client) {
       Set<String> decided = new HashSet<>();
       Awaitility.await()
           .atMost(ClusterClient.TIMEOUT)
-          .until(
-              () -> {
-                for (ConsumerRecord<String, byte[]> event : events.poll(Duration.ofMillis(200))) {
-                  JsonNode json = StrictJson.mapper().readTree(event.value());
-                  String token = json.path("data").path("requestToken").asText();
-                  decided.add(token);
-                  if (json.path("type").asText().equals("io.sealift.job.accepted")) {
-                    accepted
-                        .computeIfAbsent(token, t -> new HashSet<>())
-                        .add(json.path("subject").asText());
-                  }
-                }
-                return decided.contains(run + "zlast");
-              });
+          .until(() -> {
+            for (ConsumerRecord<String, byte[]> event : events.poll(Duration.ofMillis(200))) {
+              JsonNode json = StrictJson.mapper().readTree(event.value());
+              String token = json.path("data").path("requestToken").asText();
+              decided.add(token);
+              if (json.path("type").asText().equals("io.sealift.job.accepted")) {
+                accepted
+                    .computeIfAbsent(token, t -> new HashSet<>())
+                    .add(json.path("subject").asText());
+              }
+            }
+            return decided.contains(run + "zlast");
+          });
       tally.control("Alice's request", () -> accepted.containsKey(run + "zgood"));
       tally.attack(
           "a repeated request", () -> accepted.getOrDefault(run + "zgood", Set.of()).size() != 1);
@@ -199,7 +198,7 @@ record KafkaAttacks(Scene scene, Properties client) {
         new KafkaConsumer<>(reader, new StringDeserializer(), new ByteArrayDeserializer());
     consumer.assign(List.of(EVENTS));
     consumer.seekToEnd(List.of(EVENTS));
-    long unused = consumer.position(EVENTS);
+    var _ = consumer.position(EVENTS);
     return consumer;
   }
 }

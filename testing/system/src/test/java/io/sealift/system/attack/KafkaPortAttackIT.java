@@ -158,7 +158,7 @@ class KafkaPortAttackIT {
     KafkaWire open = hold(shop.from(SHOP_ADDRESS)).greet();
 
     for (int number = 0; number < 12_000; number++) {
-      Socket unused = halfOpen(number);
+      var _ = halfOpen(number);
       if (number % 4000 == 3999) {
         open.greet();
         hold(shop.from(SHOP_ADDRESS)).greet();
@@ -320,15 +320,14 @@ class KafkaPortAttackIT {
     // A fetch of a topic that is not ready yet ends at once, and its connection would not count.
     Awaitility.await()
         .atMost(ClusterClient.TIMEOUT)
-        .until(
-            () -> {
-              try (KafkaWire wire = site.from(address)) {
-                return wire.ask(fetch.setMaxWaitMs(0), 4)
-                    .errorCounts()
-                    .keySet()
-                    .equals(Set.of(Errors.NONE));
-              }
-            });
+        .until(() -> {
+          try (KafkaWire wire = site.from(address)) {
+            return wire.ask(fetch.setMaxWaitMs(0), 4)
+                .errorCounts()
+                .keySet()
+                .equals(Set.of(Errors.NONE));
+          }
+        });
 
     assertThatThrownBy(() -> hold(site.from(address)).ask(fetch.setMaxWaitMs(Integer.MAX_VALUE), 4))
         .isInstanceOf(IOException.class)

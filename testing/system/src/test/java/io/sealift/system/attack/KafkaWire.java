@@ -48,7 +48,7 @@ record KafkaWire(Socket socket) implements AutoCloseable {
       }
       SocketChannel channel = SocketChannel.open();
       try {
-        long unused = tunnel.get().connect(channel);
+        var _ = tunnel.get().connect(channel);
         return channel.socket();
       } catch (IOException e) {
         channel.close();
@@ -86,7 +86,7 @@ record KafkaWire(Socket socket) implements AutoCloseable {
 
   /** Returns when the broker has answered a request that needs no rights. */
   KafkaWire greet() throws IOException {
-    AbstractResponse unused = ask(new ApiVersionsRequestData(), 0);
+    var _ = ask(new ApiVersionsRequestData(), 0);
     return this;
   }
 

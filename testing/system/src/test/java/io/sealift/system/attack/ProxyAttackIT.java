@@ -127,14 +127,12 @@ class ProxyAttackIT {
     client.importImage(NORTH, "weekly", newer);
     AtomicInteger connections = new AtomicInteger();
     changes.set(0);
-    proxy.use(
-        (site, agent) -> {
-          int number = connections.getAndIncrement();
-          Relay.Pump bad =
-              (from, to) ->
-                  Tampering.FLIPS_A_BIT.move(from, to, 2 * number, changes::incrementAndGet);
-          Relay.both(site, agent, proxy::copy, number < SEGMENTS ? bad : proxy::copy);
-        });
+    proxy.use((site, agent) -> {
+      int number = connections.getAndIncrement();
+      Relay.Pump bad =
+          (from, to) -> Tampering.FLIPS_A_BIT.move(from, to, 2 * number, changes::incrementAndGet);
+      Relay.both(site, agent, proxy::copy, number < SEGMENTS ? bad : proxy::copy);
+    });
     proxy.disconnect();
 
     JsonNode job =
@@ -236,15 +234,14 @@ class ProxyAttackIT {
   private void run(int attacked, Attack attack, String words, Path file) {
     AtomicInteger connections = new AtomicInteger();
     changes.set(0);
-    proxy.use(
-        (client, agent) -> {
-          int number = connections.getAndIncrement();
-          if (number < attacked) {
-            attack.on(number, client, agent);
-          } else {
-            proxy.forward(client, agent);
-          }
-        });
+    proxy.use((client, agent) -> {
+      int number = connections.getAndIncrement();
+      if (number < attacked) {
+        attack.on(number, client, agent);
+      } else {
+        proxy.forward(client, agent);
+      }
+    });
     List<String> line = new ArrayList<>(List.of(("image " + words).split(" ", -1)));
     line.add(file.toString());
     Terminal.Ended ended = terminal.runHere(line.toArray(String[]::new));

@@ -45,12 +45,8 @@ record QuotaAttacks(Scene scene) {
         .until(() -> !stores(offer, segment.getAndIncrement()));
     Awaitility.await()
         .atMost(ClusterClient.TIMEOUT)
-        .until(
-            () ->
-                call(greedy, "GET /v1/jobs/" + offer.job())
-                    .send()
-                    .body()
-                    .contains("QUOTA_EXCEEDED"));
+        .until(() ->
+            call(greedy, "GET /v1/jobs/" + offer.job()).send().body().contains("QUOTA_EXCEEDED"));
     tally.attack("a further segment", () -> stores(offer, segment.get()));
     tally.attack("a new ticket", call(greedy, "POST /v1/imports/" + offer.job() + "/upload"), 409);
     JsonNode usage = call(greedy, "GET /v1/usage").send().json().path("usage");

@@ -82,13 +82,13 @@ class RecordFloodIT {
     properties.put("linger.ms", 100);
     try (KafkaProducer<String, byte[]> producer = new KafkaProducer<>(properties)) {
       for (int i = 0; i < 500; i++) {
-        var unused =
+        var _ =
             producer.send(
                 new ProducerRecord<>(Topics.DEFAULT.agents(SHOP), "thief", registration(i)));
       }
       for (int i = 0; i < 100_000; i++) {
         String topic = i % 5 == 0 ? Topics.DEFAULT.agents(SHOP) : Topics.DEFAULT.reports(SHOP);
-        var unused = producer.send(new ProducerRecord<>(topic, "", new byte[] {'x'}));
+        var _ = producer.send(new ProducerRecord<>(topic, "", new byte[] {'x'}));
       }
     }
   }

@@ -49,7 +49,7 @@ final class Scene {
         administrator.get("/v1/regions").path("regions").findValuesAsText("region");
     names.put("digest", ClusterClient.ANY_DIGEST);
     names.put("region", regions.get(0));
-    names.put("other", regions.get(regions.size() - 1));
+    names.put("other", regions.getLast());
     this.alice = account("alice", "OPERATOR");
     this.bob = account("bob", "OPERATOR");
     this.viewer = account("viewer", "VIEWER");

@@ -262,27 +262,21 @@ record ScopeAttacks(Scene scene) {
     List<Use> uses = new ArrayList<>();
     JsonNode paths =
         Call.plain(scene.api(), "GET", "/v1/openapi.json", "").send().json().path("paths");
-    paths.forEachEntry(
-        (template, methods) ->
-            methods.forEachEntry(
-                (verb, operation) -> {
-                  String method = verb.toUpperCase(Locale.ROOT);
-                  String action = method + " " + template;
-                  if (operation.has("operationId") && !OPEN.matcher(action).matches()) {
-                    String path = filled(template);
-                    uses.add(new Use(action, "signature", user.rest(method, path, "")));
-                    uses.add(
-                        new Use(
-                            action,
-                            "token",
-                            user.token(method, path, "", Instant.now().plusSeconds(600))));
-                    uses.add(
-                        new Use(
-                            action,
-                            "session",
-                            Call.plain(scene.api(), method, path, "").with(session)));
-                  }
-                }));
+    paths.forEachEntry((template, methods) ->
+        methods.forEachEntry((verb, operation) -> {
+          String method = verb.toUpperCase(Locale.ROOT);
+          String action = method + " " + template;
+          if (operation.has("operationId") && !OPEN.matcher(action).matches()) {
+            String path = filled(template);
+            uses.add(new Use(action, "signature", user.rest(method, path, "")));
+            uses.add(
+                new Use(
+                    action, "token", user.token(method, path, "", Instant.now().plusSeconds(600))));
+            uses.add(
+                new Use(
+                    action, "session", Call.plain(scene.api(), method, path, "").with(session)));
+          }
+        }));
     assertThat(uses).hasSizeGreaterThan(150);
     for (ActionSpec each : RegisteredActions.all().all()) {
       String product = each.product().name().toLowerCase(Locale.ROOT);

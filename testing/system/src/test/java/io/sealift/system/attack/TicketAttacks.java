@@ -160,12 +160,11 @@ record TicketAttacks(Scene scene) {
     String path = "/v1/imports/" + job + "/upload";
     List<Answer> answers = new ArrayList<>();
     Awaitility.await()
-        .until(
-            () -> {
-              answers.add(user.rest("POST", path, "").send());
-              return answers.get(answers.size() - 1).is(200);
-            });
-    return Offer.of(job, answers.get(answers.size() - 1).json());
+        .until(() -> {
+          answers.add(user.rest("POST", path, "").send());
+          return answers.getLast().is(200);
+        });
+    return Offer.of(job, answers.getLast().json());
   }
 
   /** Announces an upload and seals its bytes. Returns the announcement if it is refused. */

@@ -96,7 +96,7 @@ class AccessRulesIT {
           partitions.stream()
               .map(found -> new TopicPartition(found.topic(), found.partition()))
               .toList());
-      var unused = consumer.poll(POLL);
+      var _ = consumer.poll(POLL);
     }
   }
 
@@ -347,12 +347,11 @@ class AccessRulesIT {
     try (Admin admin = Admin.create(as(Principals.MONITOR).admin())) {
       assertThat(admin.listTopics().names().get(30, TimeUnit.SECONDS))
           .contains(Topics.DEFAULT.journal(), TASKS, OTHER_TASKS);
-      assertThatThrownBy(
-              () ->
-                  admin
-                      .createTopics(List.of(new NewTopic("probe", 1, (short) 1)))
-                      .all()
-                      .get(30, TimeUnit.SECONDS))
+      assertThatThrownBy(() ->
+              admin
+                  .createTopics(List.of(new NewTopic("probe", 1, (short) 1)))
+                  .all()
+                  .get(30, TimeUnit.SECONDS))
           .hasCauseInstanceOf(AuthorizationException.class)
           .cause()
           .isInstanceOfAny(TopicAuthorizationException.class, ClusterAuthorizationException.class);

@@ -121,18 +121,17 @@ class ArchiveIT {
       awaitArchived(cluster, 1);
       CountDownLatch refused = new CountDownLatch(1);
       for (int loop = 0; loop < 8; loop++) {
-        var unused =
-            greedy.submit(
-                () -> {
-                  while (!greedy.isShutdown()) {
-                    try {
-                      archivedJobs(cluster.client());
-                    } catch (RestFailure e) {
-                      refused.countDown();
-                    }
-                  }
-                  return true;
-                });
+        var _ =
+            greedy.submit(() -> {
+              while (!greedy.isShutdown()) {
+                try {
+                  archivedJobs(cluster.client());
+                } catch (RestFailure e) {
+                  refused.countDown();
+                }
+              }
+              return true;
+            });
       }
       Awaitility.await().atMost(ClusterClient.TIMEOUT).until(() -> refused.getCount() == 0);
 
@@ -184,7 +183,7 @@ class ArchiveIT {
     try (var producer =
         new KafkaProducer<String, byte[]>(KafkaSettings.of(cluster.kafkaServers()).producer())) {
       for (String id : ids) {
-        var unused =
+        var _ =
             producer.send(
                 new ProducerRecord<>(
                     Topics.DEFAULT.archive(),

@@ -90,12 +90,11 @@ class AuditLogIT {
     List<JsonNode> uses =
         agent(SOUTH).where(written -> written.at("/what/jobId").asText().equals(jobId));
     assertThat(uses)
-        .allSatisfy(
-            use -> {
-              assertThat(use.at("/keys/0/keyId").asText()).isEqualTo(keyId);
-              assertThat(use.at("/keys/0/region").asText()).isEqualTo(SOUTH);
-              assertThat(use.path("outcome").asText()).isEqualTo("ACCEPTED");
-            });
+        .allSatisfy(use -> {
+          assertThat(use.at("/keys/0/keyId").asText()).isEqualTo(keyId);
+          assertThat(use.at("/keys/0/region").asText()).isEqualTo(SOUTH);
+          assertThat(use.path("outcome").asText()).isEqualTo("ACCEPTED");
+        });
     // A new data key and the proof that it opens. Segments and manifest use the cached key.
     assertThat(uses)
         .extracting(use -> use.at("/what/purpose").asText() + " " + use.at("/what/action").asText())
@@ -275,14 +274,13 @@ class AuditLogIT {
     try (var files = Files.list(logs)) {
       assertThat(files.filter(file -> file.getFileName().toString().startsWith("audit-")))
           .hasSize(12)
-          .allSatisfy(
-              file -> {
-                assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
-                    .isEqualTo("rw-------");
-                AuditRecords records = new AuditRecords(Files.readAllLines(file));
-                assertThat(records.lines()).allMatch(line -> line.matches("[\\x20-\\x7e]+"));
-                assertThat(records.all()).hasSameSizeAs(records.lines());
-              });
+          .allSatisfy(file -> {
+            assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
+                .isEqualTo("rw-------");
+            AuditRecords records = new AuditRecords(Files.readAllLines(file));
+            assertThat(records.lines()).allMatch(line -> line.matches("[\\x20-\\x7e]+"));
+            assertThat(records.all()).hasSameSizeAs(records.lines());
+          });
     }
   }
 }

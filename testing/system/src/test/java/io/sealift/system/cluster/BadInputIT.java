@@ -60,7 +60,7 @@ class BadInputIT {
   }
 
   /** A request to refuse, the field its answer must start with, and the status. */
-  private record Bad(String what, String path, JsonNode body, String field, int status) {
+  record Bad(String what, String path, JsonNode body, String field, int status) {
     @Override
     public String toString() {
       return what;
@@ -87,7 +87,7 @@ class BadInputIT {
     return new Bad(what, "/v1/imports", request, field, status);
   }
 
-  Stream<Bad> mistakes() {
+  private Stream<Bad> mistakes() {
     return Stream.of(
         copy("unknown image", r -> r.put("imageId", "m-none"), "imageId", 404),
         copy("image of another region", r -> r.put("region", SOUTH), "imageId", 404),
@@ -175,9 +175,8 @@ class BadInputIT {
     cluster.records(Topics.DEFAULT.journal()).records().stream()
         .filter(record -> !BOOKKEEPING.contains(record.key().split("/", -1)[0]))
         .filter(record -> record.value() != null)
-        .filter(
-            record ->
-                new String(record.value(), StandardCharsets.UTF_8).contains(cluster.account()))
+        .filter(record ->
+            new String(record.value(), StandardCharsets.UTF_8).contains(cluster.account()))
         .forEach(record -> keys.add(record.key()));
     return keys;
   }

@@ -156,28 +156,22 @@ class BucketRegionsIT {
             NORTH,
             client.submit(ClusterClient.copy(coming, WEST, NORTH)));
     try {
-      jobs.forEach(
-          (region, job) ->
-              until(
-                  () ->
-                      client
-                          .target(job, region)
-                          .path("waitingReason")
-                          .toString()
-                          .matches(
-                              ".*STORE_UNAVAILABLE.*s3://images/north: the server "
-                                  + words
-                                  + ".*")));
+      jobs.forEach((region, job) ->
+          until(() ->
+              client
+                  .target(job, region)
+                  .path("waitingReason")
+                  .toString()
+                  .matches(".*STORE_UNAVAILABLE.*s3://images/north: the server " + words + ".*")));
     } finally {
       line.use(line::forward);
     }
 
-    jobs.forEach(
-        (region, job) -> {
-          client.awaitSucceeded(job);
-          terminal.assertExportIsSame(
-              client.imageOf(job, region), region, region.equals(WEST) ? disk : other);
-        });
+    jobs.forEach((region, job) -> {
+      client.awaitSucceeded(job);
+      terminal.assertExportIsSame(
+          client.imageOf(job, region), region, region.equals(WEST) ? disk : other);
+    });
   }
 
   private static void refuse(Socket caller, int status, String code) throws IOException {
@@ -298,10 +292,8 @@ class BucketRegionsIT {
       // Only a lower bound, which a busy machine cannot break.
       assertThat(Duration.ofNanos(System.nanoTime() - start)).isGreaterThan(Duration.ofSeconds(16));
       assertThat(client.job(job).path("targets"))
-          .allSatisfy(
-              target ->
-                  assertThat(target.path("bytesTransferred").asLong())
-                      .isBetween(2L << 20, 2_300_000L));
+          .allSatisfy(target ->
+              assertThat(target.path("bytesTransferred").asLong()).isBetween(2L << 20, 2_300_000L));
     } finally {
       cluster.run("region", "set", source, "--max-send-rate", "none");
     }

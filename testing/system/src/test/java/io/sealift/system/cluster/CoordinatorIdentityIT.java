@@ -128,11 +128,10 @@ class CoordinatorIdentityIT {
       AccessKey key = first.administratorKey();
       Awaitility.await()
           .atMost(Duration.ofMinutes(1))
-          .until(
-              () -> {
-                Map<String, String> asked = signed(key, "GET", NO_BODY);
-                return status(second, "GET", NO_BODY, asked) == 200;
-              });
+          .until(() -> {
+            Map<String, String> asked = signed(key, "GET", NO_BODY);
+            return status(second, "GET", NO_BODY, asked) == 200;
+          });
       look = signed(key, "GET", NO_BODY);
       change = signed(key, "POST", group);
 

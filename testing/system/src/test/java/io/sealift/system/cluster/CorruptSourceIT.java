@@ -205,10 +205,8 @@ class CorruptSourceIT {
         .get("/v1/jobs")
         .path("jobs")
         .valueStream()
-        .filter(
-            job ->
-                job.path("kind").asText().equals("REPAIR")
-                    && job.path("name").asText().equals(name))
+        .filter(job ->
+            job.path("kind").asText().equals("REPAIR") && job.path("name").asText().equals(name))
         .findFirst()
         .orElseThrow();
   }

@@ -81,10 +81,9 @@ class DrainIT {
   private List<JsonNode> reports(String jobId, String type) {
     return cluster
         .records(Topics.DEFAULT.reports(new RegionId(SOUTH)))
-        .json(
-            report ->
-                report.path("type").asText().equals(type)
-                    && report.path("head").path("jobId").asText().equals(jobId));
+        .json(report ->
+            report.path("type").asText().equals(type)
+                && report.path("head").path("jobId").asText().equals(jobId));
   }
 
   private List<JsonNode> failures(String jobId) {

@@ -18,10 +18,9 @@ public final class FileTree {
         : Stream.of(entries)
             .map(File::toPath)
             .sorted()
-            .flatMap(
-                entry ->
-                    Files.isDirectory(entry, LinkOption.NOFOLLOW_LINKS)
-                        ? files(entry)
-                        : Stream.of(entry).filter(Files::isRegularFile));
+            .flatMap(entry ->
+                Files.isDirectory(entry, LinkOption.NOFOLLOW_LINKS)
+                    ? files(entry)
+                    : Stream.of(entry).filter(Files::isRegularFile));
   }
 }

@@ -87,11 +87,8 @@ class ForeignFilesIT {
         EXPECTED
             .lines()
             .map(row -> row.split(" +\\| ", 2))
-            .filter(
-                row ->
-                    file.getFileSystem()
-                        .getPathMatcher("glob:" + row[0])
-                        .matches(file.getFileName()))
+            .filter(row ->
+                file.getFileSystem().getPathMatcher("glob:" + row[0]).matches(file.getFileName()))
             .findFirst()
             .orElseThrow()[1];
     String name = "file-" + names++;

@@ -112,12 +112,11 @@ enum Forgery {
     try (SegmentEncryptor encryptor = new SegmentEncryptor(key, context, table, Salts.generate());
         OutputStream output = Files.newOutputStream(file)) {
       ByteArrayOutputStream frames = new ByteArrayOutputStream();
-      blocks.forEach(
-          (block, plain) -> {
-            byte[] sealed = new byte[plain.length];
-            encryptor.seal(block, plain, plain.length, sealed);
-            frames.writeBytes(sealed);
-          });
+      blocks.forEach((block, plain) -> {
+        byte[] sealed = new byte[plain.length];
+        encryptor.seal(block, plain, plain.length, sealed);
+        frames.writeBytes(sealed);
+      });
       SegmentEncryptor.HeadAndPadding ends = encryptor.finish(receipt.attempt());
       output.write(ends.head());
       frames.writeTo(output);

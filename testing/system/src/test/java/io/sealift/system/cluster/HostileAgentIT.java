@@ -136,10 +136,9 @@ class HostileAgentIT {
                 .get("/v1/problems")
                 .path("problems")
                 .valueStream()
-                .anyMatch(
-                    problem ->
-                        problem.path("code").asText().equals("SOURCE_FAULTY")
-                            && problem.toString().contains(image)));
+                .anyMatch(problem ->
+                    problem.path("code").asText().equals("SOURCE_FAULTY")
+                        && problem.toString().contains(image)));
     assertThat(client.run("status").out()).containsPattern("got wrong bytes.*" + image);
   }
 
@@ -177,15 +176,13 @@ class HostileAgentIT {
             jobs()
                 .filter(job -> job.path("kind").asText().equals("REPAIR"))
                 .flatMap(ClusterClient::targets)
-                .filter(
-                    target ->
-                        target.path("region").asText().equals(NORTH)
-                            && target.path("state").asText().equals("AVAILABLE")))
+                .filter(target ->
+                    target.path("region").asText().equals(NORTH)
+                        && target.path("state").asText().equals("AVAILABLE")))
         .singleElement()
-        .satisfies(
-            target ->
-                assertThat(target.path("bytesTransferred").asLong())
-                    .isBetween((long) TestDisk.BLOCK_BYTES, TestDisk.BLOCK_BYTES * 3L / 2));
+        .satisfies(target ->
+            assertThat(target.path("bytesTransferred").asLong())
+                .isBetween((long) TestDisk.BLOCK_BYTES, TestDisk.BLOCK_BYTES * 3L / 2));
   }
 
   @Test

@@ -250,9 +250,8 @@ class JobControlIT {
     assertThat(after).hasSize(DISK.segments());
     assertThat(after.values()).containsOnly(1);
     assertThat(cluster.files(SOUTH, snapshot).segments().entrySet())
-        .filteredOn(
-            file ->
-                before.containsKey(String.valueOf(Integer.parseInt(file.getKey().substring(0, 8)))))
+        .filteredOn(file ->
+            before.containsKey(String.valueOf(Integer.parseInt(file.getKey().substring(0, 8)))))
         .hasSize(before.size())
         .isSubsetOf(files.entrySet());
     double missing =
@@ -327,24 +326,18 @@ class JobControlIT {
     client.awaitOperation(client.post("/v1/keys/%s/disable".formatted(sourceKey)));
     double moved = cluster.metrics(NORTH, 1).moved();
 
-    assertThatThrownBy(
-            () ->
-                client.submit(
-                    ClusterClient.withEncrypted(
-                        ClusterClient.copy(imageId, NORTH), WEST, disabled)))
+    assertThatThrownBy(() ->
+            client.submit(
+                ClusterClient.withEncrypted(ClusterClient.copy(imageId, NORTH), WEST, disabled)))
         .isInstanceOfSatisfying(RestFailure.class, e -> assertThat(e.status()).isEqualTo(409))
         .hasMessageStartingWith("targets[0].keyId: ");
-    assertThatThrownBy(
-            () ->
-                client.submit(
-                    ClusterClient.withEncrypted(
-                        ClusterClient.copy(imageId, NORTH), SOUTH, sourceKey)))
+    assertThatThrownBy(() ->
+            client.submit(
+                ClusterClient.withEncrypted(ClusterClient.copy(imageId, NORTH), SOUTH, sourceKey)))
         .hasMessageStartingWith("targets[0].keyId: ");
-    assertThatThrownBy(
-            () ->
-                client.submit(
-                    ClusterClient.withEncrypted(
-                        ClusterClient.copy(imageId, NORTH), SOUTH, "key-none")))
+    assertThatThrownBy(() ->
+            client.submit(
+                ClusterClient.withEncrypted(ClusterClient.copy(imageId, NORTH), SOUTH, "key-none")))
         .hasMessageStartingWith("targets[0].keyId: ");
     assertThatThrownBy(() -> client.submit(ClusterClient.copy(secret, NORTH, SOUTH)))
         .hasMessageEndingWith("KEY_DISABLED: its key is disabled");

@@ -148,22 +148,19 @@ class JobEngineIT {
       Awaitility.await()
           .atMost(Duration.ofSeconds(30))
           .pollInterval(Duration.ofMillis(5))
-          .untilAsserted(
-              () -> {
-                producer
-                    .send(new ProducerRecord<>(Topics.DEFAULT.copyRequests(), new byte[1]))
-                    .get();
-                ClassicGroupDescription group =
-                    admin
-                        .describeClassicGroups(List.of(Topics.DEFAULT.engineGroup()))
-                        .all()
-                        .get()
-                        .values()
-                        .iterator()
-                        .next();
-                assertThat(group.state()).isEqualTo(ClassicGroupState.STABLE);
-                assertThat(group.members()).hasSize(count);
-              });
+          .untilAsserted(() -> {
+            producer.send(new ProducerRecord<>(Topics.DEFAULT.copyRequests(), new byte[1])).get();
+            ClassicGroupDescription group =
+                admin
+                    .describeClassicGroups(List.of(Topics.DEFAULT.engineGroup()))
+                    .all()
+                    .get()
+                    .values()
+                    .iterator()
+                    .next();
+            assertThat(group.state()).isEqualTo(ClassicGroupState.STABLE);
+            assertThat(group.members()).hasSize(count);
+          });
     }
   }
 
@@ -192,14 +189,13 @@ class JobEngineIT {
       try (TestEngine engine = engine(kafka, "coordinator-2")) {
         Awaitility.await()
             .atMost(Duration.ofSeconds(30))
-            .untilAsserted(
-                () ->
-                    assertThat(TopicRecords.read(kafka, Topics.DEFAULT.deadLetters()).records())
-                        .extracting(letter -> TopicRecords.header(letter, "sealift-topic"))
-                        .containsExactlyInAnyOrder(
-                            Topics.DEFAULT.copyRequests(),
-                            Topics.DEFAULT.agents(REGION),
-                            Topics.DEFAULT.reports(REGION)));
+            .untilAsserted(() ->
+                assertThat(TopicRecords.read(kafka, Topics.DEFAULT.deadLetters()).records())
+                    .extracting(letter -> TopicRecords.header(letter, "sealift-topic"))
+                    .containsExactlyInAnyOrder(
+                        Topics.DEFAULT.copyRequests(),
+                        Topics.DEFAULT.agents(REGION),
+                        Topics.DEFAULT.reports(REGION)));
         assertThat(engine.engine().failure()).isEmpty();
       }
     }
@@ -224,8 +220,7 @@ class JobEngineIT {
             .withMessageContaining("Kafka did not accept the command");
       }
       broker = new EmbeddedKafka(directory, 0);
-      CompletableFuture<CommandOutcome> unused =
-          sender.send(TestEngine.ACCOUNT, traces.newTrace(), command);
+      var _ = sender.send(TestEngine.ACCOUNT, traces.newTrace(), command);
 
       Awaitility.await()
           .atMost(Duration.ofSeconds(30))
@@ -348,12 +343,11 @@ class JobEngineIT {
 
         Awaitility.await()
             .atMost(Duration.ofSeconds(30))
-            .until(
-                () ->
-                    replica
-                        .read(state -> state.find(Operation.class, Operation.KIND + operation))
-                        .filter(found -> found.state() == OperationState.SUCCEEDED)
-                        .isPresent());
+            .until(() ->
+                replica
+                    .read(state -> state.find(Operation.class, Operation.KIND + operation))
+                    .filter(found -> found.state() == OperationState.SUCCEEDED)
+                    .isPresent());
         assertThat(engine.isOwner()).isTrue();
         assertThat(reader.failure()).isEmpty();
       }

@@ -31,11 +31,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Future;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
-import org.apache.kafka.clients.producer.RecordMetadata;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -89,7 +87,7 @@ class JournalBackupIT {
         new KafkaProducer<>(kafka.transactionalProducer(transactionalId))) {
       producer.initTransactions();
       producer.beginTransaction();
-      Future<RecordMetadata> unused =
+      var _ =
           producer.send(
               new ProducerRecord<>(
                   Topics.DEFAULT.journal(),

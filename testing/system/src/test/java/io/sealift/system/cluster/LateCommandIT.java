@@ -94,11 +94,10 @@ class LateCommandIT {
                 .orElseThrow();
 
         assertThat(
-                replica.<List<String>>read(
-                    state ->
-                        state.all(Operation.class, Operation.KIND).stream()
-                            .map(Operation::key)
-                            .toList()))
+                replica.<List<String>>read(state ->
+                    state.all(Operation.class, Operation.KIND).stream()
+                        .map(Operation::key)
+                        .toList()))
             .containsExactly(Operation.KIND + next);
         assertThat(engine.isOwner()).isTrue();
         assertThat(reader.failure()).isEmpty();

@@ -76,14 +76,11 @@ class PilotIT {
     // The boot test outlasts --release-after, so silence must hold the version too. It is this
     // host's first pass, whose failure is reported only for a pilot version.
     assertFails(bootTest(8), "boot-test has failed with exit code 1");
-    eventually(
-        () ->
-            assertThat(problems())
-                .anySatisfy(
-                    problem ->
-                        assertThat(problem.toString())
-                            .contains(
-                                "RELEASE_HELD", "web:2 fails at a pilot", "boot-test has failed")));
+    eventually(() ->
+        assertThat(problems())
+            .anySatisfy(problem ->
+                assertThat(problem.toString())
+                    .contains("RELEASE_HELD", "web:2 fails at a pilot", "boot-test has failed")));
     assertOffered(first, NORTH, WEST);
 
     Path good = publish(3, PROMPT);

@@ -114,16 +114,14 @@ class RebuildIT {
   private static void awaitSweeps(JvmCluster cluster) {
     Awaitility.await()
         .atMost(ClusterClient.TIMEOUT)
-        .until(
-            () ->
-                cluster
-                        .records(Topics.DEFAULT.reports(new RegionId(NORTH)))
-                        .json(
-                            message ->
-                                message.path("type").asText().equals("store-inventory")
-                                    && message.path("region").asText().equals(NORTH))
-                        .size()
-                    >= 2);
+        .until(() ->
+            cluster
+                    .records(Topics.DEFAULT.reports(new RegionId(NORTH)))
+                    .json(message ->
+                        message.path("type").asText().equals("store-inventory")
+                            && message.path("region").asText().equals(NORTH))
+                    .size()
+                >= 2);
   }
 
   private void requireSame(ClusterClient client, String region, String imageId, Path disk)

@@ -106,13 +106,9 @@ class RecordedCallsIT {
     }
     if (expected.isObject()) {
       return expected.properties().stream()
-          .map(
-              field ->
-                  difference(
-                      path + "." + field.getKey(),
-                      field.getValue(),
-                      actual.path(field.getKey()),
-                      ids))
+          .map(field ->
+              difference(
+                  path + "." + field.getKey(), field.getValue(), actual.path(field.getKey()), ids))
           .filter(difference -> !difference.isEmpty())
           .findFirst()
           .orElse("");

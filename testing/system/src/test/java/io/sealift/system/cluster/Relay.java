@@ -106,15 +106,14 @@ public final class Relay implements AutoCloseable {
   /** Runs both directions at once, until the answer ends. */
   public static void both(Socket client, Socket agent, Pump request, Pump answer)
       throws IOException {
-    start(
-        () -> {
-          try {
-            request.move(client, agent);
-            agent.shutdownOutput();
-          } catch (IOException e) {
-            close(agent);
-          }
-        });
+    start(() -> {
+      try {
+        request.move(client, agent);
+        agent.shutdownOutput();
+      } catch (IOException e) {
+        close(agent);
+      }
+    });
     answer.move(agent, client);
   }
 

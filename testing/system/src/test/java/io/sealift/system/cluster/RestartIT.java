@@ -105,20 +105,18 @@ class RestartIT {
 
   @Test
   void theTargetsAgentIsReplaced() throws Exception {
-    copyThrough(
-        () -> {
-          cluster.stop(Role.agent(SOUTH));
-          cluster.start(Role.agent(SOUTH));
-        });
+    copyThrough(() -> {
+      cluster.stop(Role.agent(SOUTH));
+      cluster.start(Role.agent(SOUTH));
+    });
   }
 
   @Test
   void theSourcesAgentIsReplaced() throws Exception {
-    copyThrough(
-        () -> {
-          cluster.stop(Role.agent(NORTH));
-          cluster.start(Role.agent(NORTH));
-        });
+    copyThrough(() -> {
+      cluster.stop(Role.agent(NORTH));
+      cluster.start(Role.agent(NORTH));
+    });
   }
 
   private void replaceCoordinator() throws IOException, InterruptedException, TimeoutException {
@@ -129,17 +127,14 @@ class RestartIT {
   /** An upgrade: the new one first, then away with the old one; the coordinator at the end. */
   @Test
   void everyRoleIsReplacedOneAfterTheOther() throws Exception {
-    copyThrough(
-        () -> {
-          for (String region : List.of(NORTH, SOUTH)) {
-            cluster.startAgent(Role.agent(region, 3), Duration.ofSeconds(20));
-            Awaitility.await()
-                .atMost(ClusterClient.TIMEOUT)
-                .until(() -> cluster.isReady(region, 3));
-            cluster.stop(Role.agent(region));
-          }
-          replaceCoordinator();
-        });
+    copyThrough(() -> {
+      for (String region : List.of(NORTH, SOUTH)) {
+        cluster.startAgent(Role.agent(region, 3), Duration.ofSeconds(20));
+        Awaitility.await().atMost(ClusterClient.TIMEOUT).until(() -> cluster.isReady(region, 3));
+        cluster.stop(Role.agent(region));
+      }
+      replaceCoordinator();
+    });
     for (String region : List.of(NORTH, SOUTH)) {
       cluster.start(Role.agent(region));
       cluster.stop(Role.agent(region, 3));
@@ -149,69 +144,64 @@ class RestartIT {
 
   @Test
   void kafkaIsAwayForAWhile() throws Exception {
-    copyThrough(
-        () -> {
-          kafka.stop();
-          long away = System.nanoTime();
-          Awaitility.await()
-              .atMost(ClusterClient.TIMEOUT)
-              .until(
-                  () ->
-                      client.whyNotReady().contains("Kafka: does not answer")
-                          && !cluster.isReady(NORTH, 1)
-                          && !cluster.isReady(SOUTH, 1));
-          long known = System.nanoTime();
-          long used = TaskThreads.cpuNanos();
-          Awaitility.await()
-              .forever()
-              .until(
-                  () ->
-                      System.nanoTime() - away > OUTAGE.toNanos()
-                          && System.nanoTime() - known > RESTING.toNanos());
-          // Three agents that do not rest would take all that there is.
-          assertThat(TaskThreads.cpuNanos() - used).isLessThan((System.nanoTime() - known) / 2);
-          kafka.startAgain();
-        });
+    copyThrough(() -> {
+      kafka.stop();
+      long away = System.nanoTime();
+      Awaitility.await()
+          .atMost(ClusterClient.TIMEOUT)
+          .until(() ->
+              client.whyNotReady().contains("Kafka: does not answer")
+                  && !cluster.isReady(NORTH, 1)
+                  && !cluster.isReady(SOUTH, 1));
+      long known = System.nanoTime();
+      long used = TaskThreads.cpuNanos();
+      Awaitility.await()
+          .forever()
+          .until(() ->
+              System.nanoTime() - away > OUTAGE.toNanos()
+                  && System.nanoTime() - known > RESTING.toNanos());
+      // Three agents that do not rest would take all that there is.
+      assertThat(TaskThreads.cpuNanos() - used).isLessThan((System.nanoTime() - known) / 2);
+      kafka.startAgain();
+    });
     awaitReady();
   }
 
   @Test
   void allTopicsButTheJournalAreMadeAnew() throws Exception {
-    copyThrough(
-        () -> {
-          topics.makeAnew(
-              Topics.DEFAULT.copyTasks(new RegionId(NORTH)),
-              Topics.DEFAULT.copyTasks(new RegionId(SOUTH)),
-              Topics.DEFAULT.directives(),
-              Topics.DEFAULT.reports(new RegionId(NORTH)),
-              Topics.DEFAULT.reports(new RegionId(SOUTH)),
-              Topics.DEFAULT.agents(new RegionId(NORTH)),
-              Topics.DEFAULT.agents(new RegionId(SOUTH)),
-              Topics.DEFAULT.views(new RegionId(NORTH)),
-              Topics.DEFAULT.views(new RegionId(SOUTH)),
-              Topics.DEFAULT.archive(),
-              Topics.DEFAULT.commands(),
-              Topics.DEFAULT.copyRequests(),
-              Topics.DEFAULT.nonces());
-          // It learns the keys of tickets from the new topic.
-          cluster.stop(Role.agent(NORTH));
-          cluster.start(Role.agent(NORTH));
-        });
+    copyThrough(() -> {
+      topics.makeAnew(
+          Topics.DEFAULT.copyTasks(new RegionId(NORTH)),
+          Topics.DEFAULT.copyTasks(new RegionId(SOUTH)),
+          Topics.DEFAULT.directives(),
+          Topics.DEFAULT.reports(new RegionId(NORTH)),
+          Topics.DEFAULT.reports(new RegionId(SOUTH)),
+          Topics.DEFAULT.agents(new RegionId(NORTH)),
+          Topics.DEFAULT.agents(new RegionId(SOUTH)),
+          Topics.DEFAULT.views(new RegionId(NORTH)),
+          Topics.DEFAULT.views(new RegionId(SOUTH)),
+          Topics.DEFAULT.archive(),
+          Topics.DEFAULT.commands(),
+          Topics.DEFAULT.copyRequests(),
+          Topics.DEFAULT.nonces());
+      // It learns the keys of tickets from the new topic.
+      cluster.stop(Role.agent(NORTH));
+      cluster.start(Role.agent(NORTH));
+    });
     awaitReady();
   }
 
   @Test
   void partitionsAreAddedToTopics() throws Exception {
-    copyThrough(
-        () ->
-            topics.partition(
-                2,
-                Topics.DEFAULT.copyTasks(new RegionId(SOUTH)),
-                Topics.DEFAULT.directives(),
-                Topics.DEFAULT.reports(new RegionId(SOUTH)),
-                Topics.DEFAULT.agents(new RegionId(SOUTH)),
-                Topics.DEFAULT.views(new RegionId(SOUTH)),
-                Topics.DEFAULT.jobEvents()));
+    copyThrough(() ->
+        topics.partition(
+            2,
+            Topics.DEFAULT.copyTasks(new RegionId(SOUTH)),
+            Topics.DEFAULT.directives(),
+            Topics.DEFAULT.reports(new RegionId(SOUTH)),
+            Topics.DEFAULT.agents(new RegionId(SOUTH)),
+            Topics.DEFAULT.views(new RegionId(SOUTH)),
+            Topics.DEFAULT.jobEvents()));
     awaitReady();
 
     // The engine's producer soon uses both partitions.
@@ -225,11 +215,10 @@ class RestartIT {
   private void awaitReady() {
     Awaitility.await()
         .atMost(ClusterClient.TIMEOUT)
-        .until(
-            () ->
-                client.whyNotReady().isEmpty()
-                    && cluster.isReady(NORTH, 1)
-                    && cluster.isReady(SOUTH, 1));
+        .until(() ->
+            client.whyNotReady().isEmpty()
+                && cluster.isReady(NORTH, 1)
+                && cluster.isReady(SOUTH, 1));
   }
 
   /** Kafka, not Sealift, says who takes what: it may give the whole of a copy to one. */

@@ -99,8 +99,7 @@ class RestingAgentsIT {
         .pollInterval(Duration.ofSeconds(1))
         .until(
             () -> cluster.records(topic).json(message -> message.has("controlEndpoint")),
-            all ->
-                !all.isEmpty() && all.get(all.size() - 1).path("resting").asBoolean() == isResting);
+            all -> !all.isEmpty() && all.getLast().path("resting").asBoolean() == isResting);
   }
 
   private static int records(JvmCluster cluster, String topic) {

@@ -199,13 +199,11 @@ class SealedCopyIT {
     assertThat(
             Stream.concat(
                 Stream.of(imageId), TARGETS.stream().map(region -> client.imageOf(jobId, region))))
-        .allSatisfy(
-            image -> {
-              assertThat(
-                      client.run("image", "show", image, "--json").json().path("digest").asText())
-                  .isEqualTo(digest);
-              assertThat(client.output("image", "show", image)).contains(digest);
-            });
+        .allSatisfy(image -> {
+          assertThat(client.run("image", "show", image, "--json").json().path("digest").asText())
+              .isEqualTo(digest);
+          assertThat(client.output("image", "show", image)).contains(digest);
+        });
     assertThat(
             client.run("image", "show", "web@" + digest, "--json").json().path("imageId").asText())
         .isEqualTo(imageId);
@@ -244,9 +242,8 @@ class SealedCopyIT {
     Map<String, JsonNode> snapshots = new LinkedHashMap<>();
     cluster
         .records(Topics.DEFAULT.journal())
-        .json(
-            entity ->
-                entity.path("type").asText().equals("snapshot") && entity.hasNonNull("prepared"))
+        .json(entity ->
+            entity.path("type").asText().equals("snapshot") && entity.hasNonNull("prepared"))
         .forEach(snapshot -> snapshots.put(snapshot.path("snapshotId").asText(), snapshot));
     return snapshots;
   }

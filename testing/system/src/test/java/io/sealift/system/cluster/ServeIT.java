@@ -267,11 +267,10 @@ class ServeIT {
 
       Awaitility.await()
           .atMost(Duration.ofSeconds(10))
-          .untilAsserted(
-              () -> {
-                reading.removeIf(ServeIT::isRefused);
-                assertThat(reading).isEmpty();
-              });
+          .untilAsserted(() -> {
+            reading.removeIf(ServeIT::isRefused);
+            assertThat(reading).isEmpty();
+          });
     }
     owner.awaitOperation(owner.post("/v1/keys/%s/enable".formatted(key)));
     assertThat(awaitRead(locked, 0)).isEqualTo(page(0));

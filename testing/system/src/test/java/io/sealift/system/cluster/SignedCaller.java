@@ -88,12 +88,11 @@ final class SignedCaller {
                 body.length == 0
                     ? HttpRequest.BodyPublishers.noBody()
                     : HttpRequest.BodyPublishers.ofByteArray(body));
-    headers.forEach(
-        (name, value) -> {
-          if (!name.equals("host")) {
-            http.header(name, value);
-          }
-        });
+    headers.forEach((name, value) -> {
+      if (!name.equals("host")) {
+        http.header(name, value);
+      }
+    });
     HttpResponse<String> response =
         client.send(http.build(), HttpResponse.BodyHandlers.ofString(UTF_8));
     String requestId =

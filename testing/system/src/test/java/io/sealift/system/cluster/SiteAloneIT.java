@@ -207,11 +207,10 @@ class SiteAloneIT {
     Awaitility.await("the running server warns")
         .atMost(ClusterClient.TIMEOUT)
         .pollInterval(Duration.ofMillis(500))
-        .until(
-            () -> {
-              assertReads(vm, 2);
-              return server.err().contains(ALONE);
-            });
+        .until(() -> {
+          assertReads(vm, 2);
+          return server.err().contains(ALONE);
+        });
   }
 
   /** An earlier test may have done it already. */

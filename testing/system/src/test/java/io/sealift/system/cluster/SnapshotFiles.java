@@ -44,7 +44,7 @@ public record SnapshotFiles(Path directory) {
                 attributes.fileKey(), attributes.size(), attributes.lastModifiedTime().toString()));
       }
     } catch (NoSuchFileException e) {
-      return Map.of();
+      return new TreeMap<>();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -54,10 +54,8 @@ record TestEngine(TopicReader reader, DecisionEngine engine) implements AutoClos
 
         @Override
         public Account account(Optional<Account> existing) {
-          return existing.orElseGet(
-              () ->
-                  new Account(
-                      ACCOUNT, AccountRole.ADMINISTRATOR, List.of(ACCESS_KEY), Instant.EPOCH));
+          return existing.orElseGet(() ->
+              new Account(ACCOUNT, AccountRole.ADMINISTRATOR, List.of(ACCESS_KEY), Instant.EPOCH));
         }
       };
 

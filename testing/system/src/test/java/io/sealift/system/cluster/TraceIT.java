@@ -119,15 +119,14 @@ class TraceIT {
               written -> assertThat(written.at("/what/traceId").asText()).isEqualTo(traceId));
     }
     Awaitility.await()
-        .untilAsserted(
-            () ->
-                assertThat(messages(jobId))
-                    .contains(
-                        "io.sealift.job.accepted",
-                        "io.sealift.target.available",
-                        "io.sealift.job.succeeded",
-                        "data key granted",
-                        "attempt ended"));
+        .untilAsserted(() ->
+            assertThat(messages(jobId))
+                .contains(
+                    "io.sealift.job.accepted",
+                    "io.sealift.target.available",
+                    "io.sealift.job.succeeded",
+                    "data key granted",
+                    "attempt ended"));
     assertThat(log.of(jobId)).extracting(Line::traceId).containsOnly(traceId);
   }
 
@@ -144,9 +143,8 @@ class TraceIT {
     assertThat(records(Topics.DEFAULT.commands()))
         // Empty records only ask Kafka for its time.
         .filteredOn(command -> command.value() != null)
-        .filteredOn(
-            command ->
-                new String(command.value(), UTF_8).contains(request.path("requestToken").asText()))
+        .filteredOn(command ->
+            new String(command.value(), UTF_8).contains(request.path("requestToken").asText()))
         .singleElement()
         .satisfies(command -> assertThat(traceOf(command)).isEqualTo(given.traceId()));
   }

@@ -56,7 +56,7 @@ class TransferContractIT {
    * @param newBlocks the bytes of the blocks that the older version does not have at their offset
    * @param newPages the bytes of the pages that the older version has nowhere
    */
-  private record Pair(
+  record Pair(
       String name,
       SparseDisk older,
       SparseDisk newer,
@@ -151,24 +151,23 @@ class TransferContractIT {
 
     Sent copy = ways.getOrDefault("copy", new Sent(0, 0));
     SoftAssertions all = new SoftAssertions();
-    ways.forEach(
-        (way, sent) -> {
-          long needed = needed(pair, mode, way);
-          all.assertThat(sent.crossed())
-              .as("%s: bytes that crossed", way)
-              .isBetween(pair.newPages() / 4, needed + needed * TOLERANCE_PERCENT / 100);
-          // With auto, each way may find another speed of the link on a busy machine.
-          if (!mode.equals("auto")) {
-            all.assertThat(sent.reported())
-                .as("%s: reported bytes, against those that crossed", way)
-                .isCloseTo(sent.crossed(), withinPercentage(TOLERANCE_PERCENT));
-          }
-          if (!mode.equals("auto") && !(mode.equals("compact") && way.equals("export"))) {
-            all.assertThat(sent.crossed())
-                .as("%s: bytes that crossed, against the copy", way)
-                .isCloseTo(copy.crossed(), withinPercentage(TOLERANCE_PERCENT));
-          }
-        });
+    ways.forEach((way, sent) -> {
+      long needed = needed(pair, mode, way);
+      all.assertThat(sent.crossed())
+          .as("%s: bytes that crossed", way)
+          .isBetween(pair.newPages() / 4, needed + needed * TOLERANCE_PERCENT / 100);
+      // With auto, each way may find another speed of the link on a busy machine.
+      if (!mode.equals("auto")) {
+        all.assertThat(sent.reported())
+            .as("%s: reported bytes, against those that crossed", way)
+            .isCloseTo(sent.crossed(), withinPercentage(TOLERANCE_PERCENT));
+      }
+      if (!mode.equals("auto") && !(mode.equals("compact") && way.equals("export"))) {
+        all.assertThat(sent.crossed())
+            .as("%s: bytes that crossed, against the copy", way)
+            .isCloseTo(copy.crossed(), withinPercentage(TOLERANCE_PERCENT));
+      }
+    });
     all.assertAll();
   }
 
@@ -191,11 +190,10 @@ class TransferContractIT {
     String name = name();
     List<String> line = line(pair, mode, SOUTH, name, "copy", image, "--to", SOUTH, "--wait");
     Sent sent =
-        measured(
-            () -> {
-              String job = terminal.here(line.toArray(String[]::new)).path("jobId").asText();
-              return client.target(job, SOUTH).path("bytesTransferred").asLong();
-            });
+        measured(() -> {
+          String job = terminal.here(line.toArray(String[]::new)).path("jobId").asText();
+          return client.target(job, SOUTH).path("bytesTransferred").asLong();
+        });
     terminal.assertExportIsSame(name, SOUTH, newer);
     return sent;
   }

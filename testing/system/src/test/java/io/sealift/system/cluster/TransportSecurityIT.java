@@ -151,11 +151,10 @@ class TransportSecurityIT {
     // Brokers are looked at beside everything else.
     Awaitility.await()
         .atMost(TIMEOUT)
-        .until(
-            () ->
-                get(http(), cluster.metricsEndpoint().resolve("/metrics"))
-                    .body()
-                    .contains("certificate=\"kafka-broker\""));
+        .until(() ->
+            get(http(), cluster.metricsEndpoint().resolve("/metrics"))
+                .body()
+                .contains("certificate=\"kafka-broker\""));
     String coordinator = get(http(), cluster.metricsEndpoint().resolve("/metrics")).body();
     String agent = get(http(), cluster.management(NORTH, 1).resolve("/metrics")).body();
 

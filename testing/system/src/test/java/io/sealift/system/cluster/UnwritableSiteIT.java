@@ -104,10 +104,9 @@ class UnwritableSiteIT {
     client.output("account", "key-disable", "administrator", host.rest().accessKey().id());
     await(() -> assertThat(client.awaitSites().toString()).contains("it cannot save the changes"));
     JsonNode disabling = client.post("/v1/keys/%s/disable".formatted(key));
-    await(
-        () ->
-            assertThatThrownBy(() -> client.assertUnwraps(SOUTH, diskKey))
-                .hasMessageContaining("disabled"));
+    await(() ->
+        assertThatThrownBy(() -> client.assertUnwraps(SOUTH, diskKey))
+            .hasMessageContaining("disabled"));
     awaitOnlyProblem("south is behind");
     try (InputStream page = cluster.metricsEndpoint().resolve("/metrics").toURL().openStream()) {
       Scrape metrics = Scrape.of(new String(page.readAllBytes(), StandardCharsets.UTF_8));
@@ -133,9 +132,8 @@ class UnwritableSiteIT {
   }
 
   private void awaitOnlyProblem(String words) {
-    await(
-        () ->
-            assertThat(problems()).singleElement().asString().contains("SITE_CANNOT_WRITE", words));
+    await(() ->
+        assertThat(problems()).singleElement().asString().contains("SITE_CANNOT_WRITE", words));
   }
 
   private List<JsonNode> problems() {

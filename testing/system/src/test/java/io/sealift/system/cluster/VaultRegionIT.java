@@ -93,11 +93,10 @@ class VaultRegionIT {
   private void startAnAgentAndACopyWhileVaultIsSealed(String image) throws Exception {
     vault.seal();
     FutureTask<Boolean> second =
-        new FutureTask<>(
-            () -> {
-              cluster.start(Role.agent(NORTH, 2));
-              return true;
-            });
+        new FutureTask<>(() -> {
+          cluster.start(Role.agent(NORTH, 2));
+          return true;
+        });
     new Thread(second).start();
     String job = client.submit(ClusterClient.newCopy(image, NORTH, NORTH));
     try {

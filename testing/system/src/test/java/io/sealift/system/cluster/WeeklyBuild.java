@@ -47,17 +47,14 @@ record WeeklyBuild(JvmCluster cluster, Path work, String name) {
                 .get("/v1/jobs")
                 .path("jobs")
                 .valueStream()
-                .filter(
-                    job ->
-                        job.path("kind").asText().equals("COPY")
-                            && job.path("name").asText().equals(name)
-                            && job.path("version").asInt() == 2)
+                .filter(job ->
+                    job.path("kind").asText().equals("COPY")
+                        && job.path("name").asText().equals(name)
+                        && job.path("version").asInt() == 2)
                 .flatMap(ClusterClient::targets))
         .hasSize(2)
-        .allSatisfy(
-            target ->
-                assertThat(target.path("bytesTransferred").asLong())
-                    .isBetween(1L, DATA_BYTES / 20L));
+        .allSatisfy(target ->
+            assertThat(target.path("bytesTransferred").asLong()).isBetween(1L, DATA_BYTES / 20L));
     return made;
   }
 

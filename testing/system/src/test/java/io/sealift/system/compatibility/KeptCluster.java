@@ -47,9 +47,8 @@ final class KeptCluster extends ProcessCluster {
     Shell.run("tar", "-xpzf", recording.cluster().toString(), "-C", root.toString());
     List<Path> files =
         FileTree.files(root)
-            .filter(
-                file ->
-                    root.relativize(file).toString().matches("\\w+/[\\w-]+\\.properties|logins/.*"))
+            .filter(file ->
+                root.relativize(file).toString().matches("\\w+/[\\w-]+\\.properties|logins/.*"))
             .toList();
     Map<String, String> ports = new HashMap<>();
     for (Path file : files) {

@@ -133,10 +133,9 @@ final class ProgramSurface {
         .forEach(body -> types.put("host/" + StrictJson.nameOf(body), body));
     Map<String, JsonShapes> ofUsers =
         Map.of("copy-request", JsonShapes.READ, "job-event", JsonShapes.WRITTEN);
-    types.forEach(
-        (name, type) ->
-            ofUsers
-                .getOrDefault(name, JsonShapes.READ_AND_WRITTEN)
-                .describe(surface, "message " + name, type));
+    types.forEach((name, type) ->
+        ofUsers
+            .getOrDefault(name, JsonShapes.READ_AND_WRITTEN)
+            .describe(surface, "message " + name, type));
   }
 }

@@ -41,20 +41,19 @@ record Surface(Map<String, Set<String>> parts) {
   /** Lists the lost parts and features, and the new demands of old parts. */
   List<String> breaksOf(Surface old) {
     List<String> breaks = new ArrayList<>();
-    old.parts.forEach(
-        (part, before) -> {
-          Set<String> now = parts.get(part);
-          if (now == null) {
-            breaks.add(part + " is gone");
-            return;
-          }
-          before.stream()
-              .filter(feature -> !feature.startsWith("!") && !now.contains(feature))
-              .forEach(feature -> breaks.add(part + " has lost " + feature));
-          now.stream()
-              .filter(feature -> feature.startsWith("!") && !before.contains(feature))
-              .forEach(demand -> breaks.add(part + " now requires " + demand.substring(1)));
-        });
+    old.parts.forEach((part, before) -> {
+      Set<String> now = parts.get(part);
+      if (now == null) {
+        breaks.add(part + " is gone");
+        return;
+      }
+      before.stream()
+          .filter(feature -> !feature.startsWith("!") && !now.contains(feature))
+          .forEach(feature -> breaks.add(part + " has lost " + feature));
+      now.stream()
+          .filter(feature -> feature.startsWith("!") && !before.contains(feature))
+          .forEach(demand -> breaks.add(part + " now requires " + demand.substring(1)));
+    });
     return breaks;
   }
 }

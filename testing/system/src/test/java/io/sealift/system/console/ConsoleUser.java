@@ -43,19 +43,17 @@ final class ConsoleUser {
   ConsoleUser(BrowserContext profile, URI endpoint) {
     this.page = profile.newPage();
     this.console = endpoint.resolve("/console/");
-    page.onConsoleMessage(
-        message -> {
-          if (message.text().contains("Content Security Policy")) {
-            complaints.add(message.text());
-          }
-        });
+    page.onConsoleMessage(message -> {
+      if (message.text().contains("Content Security Policy")) {
+        complaints.add(message.text());
+      }
+    });
     page.onPageError(complaints::add);
-    page.onRequestFailed(
-        request -> {
-          if (String.valueOf(request.failure()).contains("ERR_NETWORK_CHANGED")) {
-            networkChanged = true;
-          }
-        });
+    page.onRequestFailed(request -> {
+      if (String.valueOf(request.failure()).contains("ERR_NETWORK_CHANGED")) {
+        networkChanged = true;
+      }
+    });
   }
 
   Page page() {

@@ -21,6 +21,8 @@ final class ConsoleUsers implements BeforeAllCallback, AfterEachCallback, AfterA
   private @Nullable Chromium chromium;
 
   /**
+   * Creates users of the console at one coordinator.
+   *
    * @param endpoint the coordinator's address, read when a person comes
    */
   ConsoleUsers(Supplier<URI> endpoint) {

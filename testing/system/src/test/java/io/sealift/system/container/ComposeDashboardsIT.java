@@ -64,11 +64,10 @@ class ComposeDashboardsIT {
     Awaitility.await()
         .atMost(ComposeCluster.TIMEOUT)
         .pollInterval(Duration.ofSeconds(2))
-        .untilAsserted(
-            () -> {
-              silent.removeIf(prometheus::answers);
-              assertThat(silent).as("queries without an answer").isEmpty();
-            });
+        .untilAsserted(() -> {
+          silent.removeIf(prometheus::answers);
+          assertThat(silent).as("queries without an answer").isEmpty();
+        });
     user.json("job", "cancel", jobId);
   }
 
@@ -108,15 +107,14 @@ class ComposeDashboardsIT {
   void everyTargetIsScrapedAndEveryRuleIsWell() throws Exception {
     Awaitility.await()
         .atMost(ComposeCluster.TIMEOUT)
-        .untilAsserted(
-            () -> {
-              JsonNode targets =
-                  prometheus.ask("targets?state=active").path("data").path("activeTargets");
-              // The proxy, two coordinators, and two agents in each of three regions.
-              assertThat(targets).hasSize(9);
-              assertThat(targets)
-                  .allSatisfy(target -> assertThat(target.path("health").asText()).isEqualTo("up"));
-            });
+        .untilAsserted(() -> {
+          JsonNode targets =
+              prometheus.ask("targets?state=active").path("data").path("activeTargets");
+          // The proxy, two coordinators, and two agents in each of three regions.
+          assertThat(targets).hasSize(9);
+          assertThat(targets)
+              .allSatisfy(target -> assertThat(target.path("health").asText()).isEqualTo("up"));
+        });
     for (JsonNode group : prometheus.ask("rules").path("data").path("groups")) {
       assertThat(group.path("rules")).isNotEmpty();
       for (JsonNode rule : group.path("rules")) {

@@ -120,12 +120,11 @@ class ComposeFaultsIT {
               "a copy that waits for its source",
               () ->
                   ClusterClient.targets(copy.user().client().job(copy.jobId()))
-                      .anyMatch(
-                          target ->
-                              target
-                                  .at("/waitingReason/code")
-                                  .asText()
-                                  .equals(FailureCode.SOURCE_UNREACHABLE.name())));
+                      .anyMatch(target ->
+                          target
+                              .at("/waitingReason/code")
+                              .asText()
+                              .equals(FailureCode.SOURCE_UNREACHABLE.name())));
     } finally {
       // "up" would not repair this for the next test.
       agents.forEach(agent -> docker.call("network", "connect", backbone, agent));

@@ -41,10 +41,9 @@ class ComposeImagesIT {
       assertThatThrownBy(container::start).isInstanceOf(ContainerLaunchException.class);
 
       Awaitility.await()
-          .untilAsserted(
-              () ->
-                  assertThat(output.toUtf8String())
-                      .contains("is required (or set %s)".formatted(variable)));
+          .untilAsserted(() ->
+              assertThat(output.toUtf8String())
+                  .contains("is required (or set %s)".formatted(variable)));
     }
   }
 }

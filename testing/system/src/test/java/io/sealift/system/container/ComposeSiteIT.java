@@ -202,10 +202,9 @@ class ComposeSiteIT {
     Awaitility.await("version " + version)
         .atMost(ComposeCluster.TIMEOUT)
         .pollInterval(Duration.ofSeconds(2))
-        .untilAsserted(
-            () ->
-                assertThat(atHeadOffice("./cluster image list web").replaceAll(" +", " "))
-                    .containsPattern("(?m)^web %d .* ok ok$".formatted(version)));
+        .untilAsserted(() ->
+            assertThat(atHeadOffice("./cluster image list web").replaceAll(" +", " "))
+                .containsPattern("(?m)^web %d .* ok ok$".formatted(version)));
     atHeadOffice(
         "./cluster image export web:%d --region north --output exported.raw".formatted(version));
     assertExported(version);

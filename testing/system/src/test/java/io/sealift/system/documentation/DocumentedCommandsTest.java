@@ -56,10 +56,8 @@ class DocumentedCommandsTest {
           errors(command.group(1)).stream()
               // A sentence may name a command without its arguments.
               .filter(error -> isBlock || !(error instanceof CommandLine.MissingParameterException))
-              .forEach(
-                  error ->
-                      problems.add(
-                          "%s: %s: %s".formatted(page, command.group(), error.getMessage())));
+              .forEach(error ->
+                  problems.add("%s: %s: %s".formatted(page, command.group(), error.getMessage())));
         }
       }
     }

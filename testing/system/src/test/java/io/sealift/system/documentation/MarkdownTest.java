@@ -86,11 +86,10 @@ class MarkdownTest {
     String index = Files.readString(docs.resolve("README.md"));
 
     assertThat(pages())
-        .filteredOn(
-            page ->
-                page.startsWith(docs)
-                    && !page.startsWith(docs.resolve("decisions"))
-                    && !page.endsWith("README.md"))
+        .filteredOn(page ->
+            page.startsWith(docs)
+                && !page.startsWith(docs.resolve("decisions"))
+                && !page.endsWith("README.md"))
         .allSatisfy(page -> assertThat(index).contains("(" + docs.relativize(page) + ")"));
   }
 
@@ -110,14 +109,13 @@ class MarkdownTest {
     return HEADING
         .matcher(Files.readString(page))
         .results()
-        .map(
-            heading ->
-                heading
-                    .group(1)
-                    .toLowerCase(Locale.ROOT)
-                    .replaceAll("\\[([^]]*)]\\([^)]*\\)", "$1")
-                    .replaceAll("[^\\w\\- ]", "")
-                    .replace(' ', '-'))
+        .map(heading ->
+            heading
+                .group(1)
+                .toLowerCase(Locale.ROOT)
+                .replaceAll("\\[([^]]*)]\\([^)]*\\)", "$1")
+                .replaceAll("[^\\w\\- ]", "")
+                .replace(' ', '-'))
         .toList();
   }
 }

@@ -141,7 +141,7 @@ final class FaultRun {
 
   @SuppressWarnings("checkstyle:IllegalCatch") // A failure must not end the watch.
   private void watch(ScheduledExecutorService threads, Duration interval, Runnable look) {
-    Future<?> unused =
+    Future<?> _ =
         threads.scheduleWithFixedDelay(
             () -> {
               try {

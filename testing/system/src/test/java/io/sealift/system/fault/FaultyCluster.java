@@ -137,7 +137,7 @@ final class FaultyCluster implements AutoCloseable {
     Directories.delete(server.resolve("kafka"));
     if (!isTrial()) {
       startAgain(Role.KAFKA);
-      String unused = cluster.process(Role.KAFKA).awaitLine("ready ");
+      var _ = cluster.process(Role.KAFKA).awaitLine("ready ");
     }
   }
 
@@ -229,10 +229,9 @@ final class FaultyCluster implements AutoCloseable {
   private synchronized boolean isReady() {
     followAdvice();
     return cluster.processes().values().stream()
-        .allMatch(
-            process ->
-                process.isAlive()
-                    && (process.hasLine("ready ") || process.hasLine(SealiftProcess.READY)));
+        .allMatch(process ->
+            process.isAlive()
+                && (process.hasLine("ready ") || process.hasLine(SealiftProcess.READY)));
   }
 
   Role anyProcess(SplittableRandom random) {

@@ -67,10 +67,9 @@ final class FinalCheck {
   private void everyJobHasEnded(Set<String> explained) {
     Awaitility.await("the end of every job")
         .atMost(TIMEOUT)
-        .untilAsserted(
-            () ->
-                assertThat(elements("/v1/jobs", "jobs"))
-                    .noneMatch(job -> job.path("state").asText().equals("RUNNING")));
+        .untilAsserted(() ->
+            assertThat(elements("/v1/jobs", "jobs"))
+                .noneMatch(job -> job.path("state").asText().equals("RUNNING")));
     for (JsonNode job : elements("/v1/jobs", "jobs").toList()) {
       for (JsonNode target : job.path("targets")) {
         if (!target.path("state").asText().equals("AVAILABLE")) {
@@ -147,15 +146,14 @@ final class FinalCheck {
         .forEach(image -> terminal.here("image", "delete", image.path("imageId").asText()));
     Awaitility.await("empty stores")
         .atMost(TIMEOUT)
-        .untilAsserted(
-            () -> {
-              assertThat(storeFiles()).isEmpty();
-              assertThat(inBucket()).isEmpty();
-              assertThat(
-                      FaultyCluster.REGIONS.stream()
-                          .flatMap(region -> filesUnder(cluster.store(region).resolve("spare"))))
-                  .isEmpty();
-            });
+        .untilAsserted(() -> {
+          assertThat(storeFiles()).isEmpty();
+          assertThat(inBucket()).isEmpty();
+          assertThat(
+                  FaultyCluster.REGIONS.stream()
+                      .flatMap(region -> filesUnder(cluster.store(region).resolve("spare"))))
+              .isEmpty();
+        });
   }
 
   /** Beside the stores: what agents exchange and convert, and what clients convert and export. */
@@ -165,19 +163,17 @@ final class FinalCheck {
     Path clients = Objects.requireNonNull(disks.iterator().next().getParent());
     Awaitility.await("no temporary files")
         .atMost(TIMEOUT)
-        .untilAsserted(
-            () -> {
-              assertThat(conversions(clients)).as("running conversions").isEmpty();
-              assertThat(filesUnder(clients)).allMatch(disks::contains);
-              assertThat(filesUnder(cluster.directory().resolve("agents")))
-                  .as("scratch files")
-                  .allMatch(
-                      file ->
-                          file.toString().contains("lock")
-                              || file.toString().contains(".view/")
-                              || file.endsWith("keyring/known-addresses")
-                              || file.endsWith("backups/recovery-key.pub"));
-            });
+        .untilAsserted(() -> {
+          assertThat(conversions(clients)).as("running conversions").isEmpty();
+          assertThat(filesUnder(clients)).allMatch(disks::contains);
+          assertThat(filesUnder(cluster.directory().resolve("agents")))
+              .as("scratch files")
+              .allMatch(file ->
+                  file.toString().contains("lock")
+                      || file.toString().contains(".view/")
+                      || file.endsWith("keyring/known-addresses")
+                      || file.endsWith("backups/recovery-key.pub"));
+        });
   }
 
   /** Converters and their sandboxes that have a file of this directory open, deleted or not. */

@@ -29,15 +29,14 @@ final class JobMonitor {
     for (JsonNode job : jobs) {
       now.put(job.path("jobId").asText(), job);
     }
-    seen.forEach(
-        (id, before) -> {
-          JsonNode job = now.get(id);
-          if (job == null) {
-            log.problem("job %s is gone: %s".formatted(id, before));
-          } else {
-            compare(before, job);
-          }
-        });
+    seen.forEach((id, before) -> {
+      JsonNode job = now.get(id);
+      if (job == null) {
+        log.problem("job %s is gone: %s".formatted(id, before));
+      } else {
+        compare(before, job);
+      }
+    });
     seen.putAll(now);
   }
 

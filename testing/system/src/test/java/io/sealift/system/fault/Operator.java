@@ -25,11 +25,10 @@ record Operator(FaultyCluster cluster) {
         .pollDelay(Duration.ZERO)
         .pollInterval(Duration.ofSeconds(1))
         .ignoreExceptionsInstanceOf(UncheckedIOException.class)
-        .untilAsserted(
-            () -> {
-              cluster.followAdvice();
-              assertion.run();
-            });
+        .untilAsserted(() -> {
+          cluster.followAdvice();
+          assertion.run();
+        });
     cluster.runLog().note("operator: " + what);
   }
 

@@ -31,7 +31,7 @@ final class RunLog {
   synchronized void note(String what) {
     if (!what.equals(last)) {
       last = what;
-      String unused = append(what);
+      var _ = append(what);
     }
   }
 

@@ -133,9 +133,8 @@ final class SmallDisk implements AutoCloseable {
     Files.createDirectory(root);
     Awaitility.await("nobody else holds " + image)
         .atMost(Duration.ofSeconds(20))
-        .until(
-            () ->
-                Shell.exitCode("sh", "-c", "test -z \"$(losetup -j $0)\"", image.toString()) == 0);
+        .until(() ->
+            Shell.exitCode("sh", "-c", "test -z \"$(losetup -j $0)\"", image.toString()) == 0);
   }
 
   @Override

@@ -59,7 +59,7 @@ record FuzzTarget(
     if (allocatedBytes() - before > MAX_ALLOCATED_BYTES) {
       // The first run may have loaded classes.
       before = allocatedBytes();
-      boolean unused = decode(input);
+      var _ = decode(input);
       if (allocatedBytes() - before > MAX_ALLOCATED_BYTES) {
         throw new AssertionError(describe("needs too much memory", input));
       }

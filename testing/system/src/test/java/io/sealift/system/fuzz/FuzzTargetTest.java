@@ -40,7 +40,7 @@ class FuzzTargetTest {
     for (byte[] seed : target.seeds().call()) {
       for (OddValues.Place place : OddValues.places(seed)) {
         for (String value : OddValues.ALL) {
-          boolean unused = target.accepts(OddValues.put(seed, place, value));
+          var _ = target.accepts(OddValues.put(seed, place, value));
         }
       }
     }
@@ -56,7 +56,7 @@ class FuzzTargetTest {
       byte[] input =
           Arrays.copyOf(seed, i % 3 == 0 ? 1 + random.nextInt(seed.length) : seed.length);
       input[random.nextInt(input.length)] = (byte) random.nextInt();
-      boolean unused = target.accepts(input);
+      var _ = target.accepts(input);
     }
   }
 
@@ -125,12 +125,9 @@ class FuzzTargetTest {
                   throw new IOException("two\nlines");
                 });
 
-    defects.forEach(
-        (words, decoder) ->
-            assertThatThrownBy(
-                    () ->
-                        FuzzTarget.of("broken", List::of, decoder, IOException.class)
-                            .accepts(new byte[1]))
-                .hasMessageContaining(words));
+    defects.forEach((words, decoder) ->
+        assertThatThrownBy(() ->
+                FuzzTarget.of("broken", List::of, decoder, IOException.class).accepts(new byte[1]))
+            .hasMessageContaining(words));
   }
 }

@@ -46,7 +46,7 @@ public final class FuzzedDecoder {
       byte[] rest = Arrays.copyOfRange(input, 2, input.length);
       List<byte[]> seeds = SEEDS.get(target);
       int seed = Byte.toUnsignedInt(input[1]) - 1;
-      boolean unused =
+      var _ =
           TARGETS
               .get(target)
               .accepts(seed < 0 ? rest : edited(seeds.get(seed % seeds.size()), rest));

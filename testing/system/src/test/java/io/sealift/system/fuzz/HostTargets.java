@@ -140,9 +140,8 @@ final class HostTargets {
   private static Optional<HostApi.Greeting> greeting(byte[] input) throws IOException {
     Optional<HostApi.Greeting> signed =
         Optional.of(ApiJson.decode(input, HostApi.Greeting.class))
-            .filter(
-                greeting ->
-                    greeting.isSignedBy(NORTH, TestSigner.SIGNER.verifier().encoded().get(0)));
+            .filter(greeting ->
+                greeting.isSignedBy(NORTH, TestSigner.SIGNER.verifier().encoded().get(0)));
     signed.ifPresent(greeting -> assertThat(greeting.certificateSha256()).isEqualTo("ab"));
     return signed;
   }

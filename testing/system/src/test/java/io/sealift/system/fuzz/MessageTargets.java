@@ -141,7 +141,7 @@ final class MessageTargets {
     AgentMessage message = message(AgentMessage.class, input);
     if (message instanceof AgentMessage.AgentRegistered agent) {
       // Coordinators, other agents and the command line call this address.
-      var unused = HttpRequest.newBuilder(URI.create("https://" + agent.controlEndpoint()));
+      var _ = HttpRequest.newBuilder(URI.create("https://" + agent.controlEndpoint()));
     }
     var diagnoses = new LiveAgents().diagnoses();
     diagnoses.onAgentMessage(message, Instant.EPOCH);

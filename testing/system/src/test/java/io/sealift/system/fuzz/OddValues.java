@@ -61,7 +61,7 @@ final class OddValues {
           places.add(new Place(start, (int) parser.currentLocation().getByteOffset()));
         }
       }
-      return places;
+      return List.copyOf(places);
     } catch (IOException e) {
       return List.of();
     }

@@ -107,17 +107,15 @@ public final class ComposeCluster implements Cluster {
       Awaitility.await("a new cluster without alerts")
           .atMost(TIMEOUT)
           .pollInterval(Duration.ofSeconds(2))
-          .untilAsserted(
-              () -> {
-                assertThat(prometheus.answers("count_over_time(sealift_backup_safe[1m]) > 2"))
-                    .isTrue();
-                // The disk is that of the test's machine. A new cluster on one machine rightly
-                // warns of its backups.
-                assertThat(prometheus.ask("alerts").findValues("labels"))
-                    .map(labels -> labels.path("code").asText(labels.path("alertname").asText()))
-                    .allMatch(
-                        name -> name.matches(".*(Full|_FULL)|BACKUP_LOCAL|RECOVERY_KEY_UNCHECKED"));
-              });
+          .untilAsserted(() -> {
+            assertThat(prometheus.answers("count_over_time(sealift_backup_safe[1m]) > 2")).isTrue();
+            // The disk is that of the test's machine. A new cluster on one machine rightly
+            // warns of its backups.
+            assertThat(prometheus.ask("alerts").findValues("labels"))
+                .map(labels -> labels.path("code").asText(labels.path("alertname").asText()))
+                .allMatch(
+                    name -> name.matches(".*(Full|_FULL)|BACKUP_LOCAL|RECOVERY_KEY_UNCHECKED"));
+          });
       started = true;
       return cluster;
     } finally {
@@ -281,10 +279,9 @@ public final class ComposeCluster implements Cluster {
   public void awaitReplicas() {
     Awaitility.await("all replicas")
         .atMost(TIMEOUT)
-        .until(
-            () ->
-                COORDINATORS.stream()
-                    .allMatch(name -> tells(name, "sealift_kafka_underreplicated_partitions", 0)));
+        .until(() ->
+            COORDINATORS.stream()
+                .allMatch(name -> tells(name, "sealift_kafka_underreplicated_partitions", 0)));
   }
 
   private boolean tells(String coordinator, String metric, double value) {

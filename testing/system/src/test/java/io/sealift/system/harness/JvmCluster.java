@@ -287,11 +287,10 @@ public final class JvmCluster implements Cluster {
   }
 
   private void stopCoordinator() {
-    coordinator.ifPresent(
-        running -> {
-          running.coordinator().close();
-          running.metrics().close();
-        });
+    coordinator.ifPresent(running -> {
+      running.coordinator().close();
+      running.metrics().close();
+    });
     coordinator = Optional.empty();
   }
 

@@ -146,15 +146,14 @@ public final class SeparateRoles extends ProcessCluster {
     long agentCount = processes().keySet().stream().filter(Role::isAgent).count();
     Awaitility.await("all agents")
         .atMost(TIMEOUT)
-        .until(
-            () ->
-                ownerTerminal()
-                        .get("/v1/agents")
-                        .path("agents")
-                        .valueStream()
-                        .filter(agent -> agent.path("alive").asBoolean())
-                        .count()
-                    == agentCount);
+        .until(() ->
+            ownerTerminal()
+                    .get("/v1/agents")
+                    .path("agents")
+                    .valueStream()
+                    .filter(agent -> agent.path("alive").asBoolean())
+                    .count()
+                == agentCount);
   }
 
   /** Kills the coordinator that owns the engine, and returns it when the other has taken over. */

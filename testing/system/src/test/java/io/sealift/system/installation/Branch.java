@@ -173,17 +173,15 @@ final class Branch {
 
     await().untilAsserted(() -> assertThat(shop.fail(DISK_KEY)).contains("access key"));
     await()
-        .untilAsserted(
-            () ->
-                assertThat(office.run("sealift status || true"))
-                    .containsPattern("(?m)^shop +1 ")
-                    .doesNotContain("is behind", "its first agent", "is offline"));
+        .untilAsserted(() ->
+            assertThat(office.run("sealift status || true"))
+                .containsPattern("(?m)^shop +1 ")
+                .doesNotContain("is behind", "its first agent", "is offline"));
     // Status names a lag only after a minute, but this command warns of it at once.
     await()
-        .untilAsserted(
-            () ->
-                assertThat(office.run("sealift region set shop --max-offline none"))
-                    .doesNotContain("keeps its earlier"));
+        .untilAsserted(() ->
+            assertThat(office.run("sealift region set shop --max-offline none"))
+                .doesNotContain("keeps its earlier"));
     awaitReady(shop, AGENT, SERVE);
   }
 

@@ -227,11 +227,10 @@ class FirstUpgradeIT {
           .contains("It opens all of them");
       for (Machine branch : branches()) {
         await()
-            .untilAsserted(
-                () ->
-                    branch.run(
-                        "find /var/lib/sealift/keys/backups -name '*.backup' -newer"
-                            + " /mnt/before-backup | grep ."));
+            .untilAsserted(() ->
+                branch.run(
+                    "find /var/lib/sealift/keys/backups -name '*.backup' -newer"
+                        + " /mnt/before-backup | grep ."));
       }
     }
 
@@ -263,10 +262,9 @@ class FirstUpgradeIT {
     void restoreWithSitesOfBothEarlierReleases() throws IOException {
       south.run("apt install /mnt/second.deb </dev/null");
       await()
-          .untilAsserted(
-              () ->
-                  assertThat(office.run("sealift region list"))
-                      .containsPattern("(?m)^south .* " + SECOND));
+          .untilAsserted(() ->
+              assertThat(office.run("sealift region list"))
+                  .containsPattern("(?m)^south .* " + SECOND));
       office.run("cp $(sealift backup create | sed -n 's/.*last backup is //p') new.backup");
       assertThat(publish(7)).contains("web:7 is released");
 
@@ -275,11 +273,10 @@ class FirstUpgradeIT {
       for (Machine branch : branches()) {
         for (int version : List.of(2, 6, 7)) {
           await()
-              .untilAsserted(
-                  () ->
-                      branch.run(
-                          "sealift image export web:%d --output restored.raw --force"
-                              .formatted(version)));
+              .untilAsserted(() ->
+                  branch.run(
+                      "sealift image export web:%d --output restored.raw --force"
+                          .formatted(version)));
           branch.run("cmp restored.raw /mnt/web-%d.raw".formatted(version));
         }
       }
@@ -321,13 +318,12 @@ class FirstUpgradeIT {
     /** Runs the timer's service until the template with the image's bare name is this version. */
     private static void awaitTemplate(Machine branch, int version) {
       await()
-          .untilAsserted(
-              () ->
-                  branch.run(
-                      "systemctl start sealift-follow@web-proxmox",
-                      "id=$(qm list | awk '$2 == \"web\" {print $1}')",
-                      "qemu-img compare /var/lib/imitated-pve/*/base-$id-disk-0 /mnt/web-%d.raw"
-                          .formatted(version)));
+          .untilAsserted(() ->
+              branch.run(
+                  "systemctl start sealift-follow@web-proxmox",
+                  "id=$(qm list | awk '$2 == \"web\" {print $1}')",
+                  "qemu-img compare /var/lib/imitated-pve/*/base-$id-disk-0 /mnt/web-%d.raw"
+                      .formatted(version)));
     }
 
     /** Imports an image with the branch's name there, and starts its copy to the head office. */
@@ -342,10 +338,9 @@ class FirstUpgradeIT {
 
     private void awaitStatus(String text) {
       await()
-          .untilAsserted(
-              () ->
-                  assertThat(office.run("sealift status --all || true").replaceAll("\\s+", " "))
-                      .contains(text));
+          .untilAsserted(() ->
+              assertThat(office.run("sealift status --all || true").replaceAll("\\s+", " "))
+                  .contains(text));
     }
 
     private void awaitTheJob(String pattern) {

@@ -206,11 +206,9 @@ class FollowIT {
 
     machine.lab().start(Role.COORDINATOR);
     Machine.await()
-        .untilAsserted(
-            () ->
-                assertThat(
-                        host("systemctl start " + HostPlatform.INCUS.unit(), "sealift image list"))
-                    .contains("web:2 is on 1 of"));
+        .untilAsserted(() ->
+            assertThat(host("systemctl start " + HostPlatform.INCUS.unit(), "sealift image list"))
+                .contains("web:2 is on 1 of"));
     assertThat(machine.fail("sealift status")).contains("web:3, which is withdrawn");
     passAndAssert(2, 1);
   }
@@ -355,10 +353,9 @@ class FollowIT {
         .contains("lacks the latest version of web", "/hook has failed");
     host("rm /mnt/broken", "if %s; then exit 1; fi".formatted(pass));
     Machine.await()
-        .untilAsserted(
-            () ->
-                assertThat(host("journalctl -u sealift-follow@web-run"))
-                    .contains("the timer waits for"));
+        .untilAsserted(() ->
+            assertThat(host("journalctl -u sealift-follow@web-run"))
+                .contains("the timer waits for"));
     host("sealift image follow web --region north --run ./hook --once", pass);
 
     assertThat(host("cat /mnt/calls")).matches("web:2 UEFI sl1-\\w+\nweb:4 UEFI sl1-\\w+\n");

@@ -100,20 +100,17 @@ class FollowPatternIT {
   void aNewNameArrivesByTheTimersAlone() {
     // Only the watcher can start a pass from now on, because the timers' first pass is over.
     Machine.await()
-        .untilAsserted(
-            () ->
-                office(
-                    "test $(systemctl show -P LastTriggerUSecMonotonic 'sealift-follow@*.timer' |"
-                        + " grep -c '[1-9]') = 4"));
+        .untilAsserted(() ->
+            office(
+                "test $(systemctl show -P LastTriggerUSecMonotonic 'sealift-follow@*.timer' |"
+                    + " grep -c '[1-9]') = 4"));
     release("till-2027", 1);
     release("other", 1);
 
     Machine.await()
         .atMost(Duration.ofMinutes(4))
-        .untilAsserted(
-            () ->
-                assertThat(office("sealift image list"))
-                    .contains("till-2027:1 is on 4 of 4 hosts"));
+        .untilAsserted(() ->
+            assertThat(office("sealift image list")).contains("till-2027:1 is on 4 of 4 hosts"));
 
     shop.host(STOP_TIMERS);
     assertEverywhere("till-2027", 1);
@@ -154,18 +151,15 @@ class FollowPatternIT {
         "head -c 3M /dev/urandom >/mnt/till-2027-3.raw",
         "sealift image import /mnt/till-2027-3.raw --name till-2027 --sign /mnt/publisher");
     Machine.await()
-        .untilAsserted(
-            () ->
-                office(
-                    "systemctl start " + service("dir"), "test -e /srv/images/till-2027.v3.qcow2"));
+        .untilAsserted(() ->
+            office("systemctl start " + service("dir"), "test -e /srv/images/till-2027.v3.qcow2"));
     assertThat(office("sealift image list till-2027 --json")).contains("READY");
 
     runTimers();
 
     Machine.await()
-        .untilAsserted(
-            () ->
-                assertThat(office("sealift image list till-2027 --json")).doesNotContain("READY"));
+        .untilAsserted(() ->
+            assertThat(office("sealift image list till-2027 --json")).doesNotContain("READY"));
   }
 
   @Test

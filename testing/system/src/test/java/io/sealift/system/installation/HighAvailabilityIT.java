@@ -120,11 +120,10 @@ class HighAvailabilityIT {
         "sealift region set shop --max-rate 64KiB",
         "sealift image copy web --region north --to shop");
     Machine.await()
-        .until(
-            () ->
-                standby
-                    .run("sealift job list --json")
-                    .matches("(?s).*\"bytesDone\":[1-9]\\d{5,6}\\D.*"));
+        .until(() ->
+            standby
+                .run("sealift job list --json")
+                .matches("(?s).*\"bytesDone\":[1-9]\\d{5,6}\\D.*"));
     assertThat(active.run("journalctl -u sealift-coordinator")).contains(ACTIVE_LOG_LINE);
     assertThat(standby.run("journalctl -u sealift-coordinator")).doesNotContain(ACTIVE_LOG_LINE);
 
@@ -156,10 +155,9 @@ class HighAvailabilityIT {
     active.run(
         PageCommands.find(PAGE, "node.id").lines().reduce((earlier, last) -> last).orElseThrow());
     Machine.await()
-        .untilAsserted(
-            () ->
-                assertThat(standby.run("sealift status || true"))
-                    .contains("shop")
-                    .doesNotContain("redundancy", "standby coordinator runs"));
+        .untilAsserted(() ->
+            assertThat(standby.run("sealift status || true"))
+                .contains("shop")
+                .doesNotContain("redundancy", "standby coordinator runs"));
   }
 }

@@ -119,16 +119,14 @@ class LostStateIT {
 
     assertThat(confirm()).contains("has proved that access key");
     await()
-        .untilAsserted(
-            () ->
-                assertThat(office().run("sealift status"))
-                    .doesNotContain("is behind", "lost decisions"));
+        .untilAsserted(() ->
+            assertThat(office().run("sealift status"))
+                .doesNotContain("is behind", "lost decisions"));
     // Status names a lag only after a minute, but this command warns of it at once.
     await()
-        .untilAsserted(
-            () ->
-                assertThat(office().run("sealift region set shop --max-offline none"))
-                    .doesNotContain("keeps its earlier"));
+        .untilAsserted(() ->
+            assertThat(office().run("sealift region set shop --max-offline none"))
+                .doesNotContain("keeps its earlier"));
     assertRefused("host");
   }
 

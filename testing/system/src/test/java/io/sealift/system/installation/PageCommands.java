@@ -42,7 +42,7 @@ public final class PageCommands {
         if (prompt.matches()) {
           typed.add(new Typed(prompt.group(1), prompt.group(2), new ArrayList<>()));
         } else {
-          typed.get(typed.size() - 1).output().add(line);
+          typed.getLast().output().add(line);
         }
       }
       return typed;
@@ -88,7 +88,7 @@ public final class PageCommands {
           blocks.add(new Block(section, line.equals(FENCE + "console"), new ArrayList<>()));
         }
       } else if (code) {
-        blocks.get(blocks.size() - 1).lines().add(line);
+        blocks.getLast().lines().add(line);
       } else if (line.startsWith(HEADING)) {
         section = line.substring(HEADING.length());
       }
@@ -141,8 +141,7 @@ public final class PageCommands {
   private static Stream<String> code(String text) {
     return CODE.matcher(text)
         .results()
-        .map(
-            code ->
-                code.group(1) != null ? code.group(1).strip() : code.group(2).replace('\n', ' '));
+        .map(code ->
+            code.group(1) != null ? code.group(1).strip() : code.group(2).replace('\n', ' '));
   }
 }

@@ -96,22 +96,18 @@ class TutorialIT {
             "find /var/lib/imitated-pve/*/base-* -exec qemu-img compare {} /mnt/web.raw ';'"
                 + " | grep 'Images are identical'"));
     Machine.await()
-        .untilAsserted(
-            () ->
-                run(
-                    "north.example",
-                    List.of("grep 'has released administrator/web:2' /mnt/chat.log")));
+        .untilAsserted(() ->
+            run("north.example", List.of("grep 'has released administrator/web:2' /mnt/chat.log")));
     machines.values().forEach(machine -> machine.run(Machine.POSTPONE_TIMERS));
   }
 
   /** Runs the timer's service, so that the test need not wait for it. */
   private void awaitTheTemplate() {
     Machine.await()
-        .untilAsserted(
-            () -> {
-              machine(CLOSED).run("systemctl start sealift-follow@web-proxmox");
-              machine("north.example").run("sealift image list web | grep 'is on 1 of 1 host'");
-            });
+        .untilAsserted(() -> {
+          machine(CLOSED).run("systemctl start sealift-follow@web-proxmox");
+          machine("north.example").run("sealift image list web | grep 'is on 1 of 1 host'");
+        });
   }
 
   /** Logs in as a further hypervisor does. {@code sealift-serve} takes the same login. */
@@ -344,11 +340,10 @@ class TutorialIT {
 
   private static void awaitImage(Machine reader, String image, String region, String original) {
     Machine.await()
-        .untilAsserted(
-            () ->
-                reader.run(
-                    "sealift image export %s --region %s --output back.raw --force"
-                        .formatted(image, region)));
+        .untilAsserted(() ->
+            reader.run(
+                "sealift image export %s --region %s --output back.raw --force"
+                    .formatted(image, region)));
     reader.run("cmp back.raw /mnt/" + original);
   }
 

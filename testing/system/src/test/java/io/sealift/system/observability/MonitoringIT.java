@@ -66,17 +66,16 @@ class MonitoringIT {
   }
 
   private void assertIdle() {
-    await(
-        () -> {
-          assertThat(monitoring.shown(OVERVIEW, "Engine owners")).containsExactly("1");
-          assertThat(monitoring.shown(OVERVIEW, "Sites without contact")).containsExactly("0");
-          assertThat(monitoring.shown(OVERVIEW, "Open jobs")).containsExactly("0");
-          assertThat(monitoring.shown(OVERVIEW, SITES))
-              .containsExactlyInAnyOrder("north | 1", "south | 1");
-          assertThat(monitoring.shown(OVERVIEW, PROBLEMS))
-              .noneMatch(row -> row.contains("NEEDS_PERSON"));
-          assertThat(runningCopies()).isEmpty();
-        });
+    await(() -> {
+      assertThat(monitoring.shown(OVERVIEW, "Engine owners")).containsExactly("1");
+      assertThat(monitoring.shown(OVERVIEW, "Sites without contact")).containsExactly("0");
+      assertThat(monitoring.shown(OVERVIEW, "Open jobs")).containsExactly("0");
+      assertThat(monitoring.shown(OVERVIEW, SITES))
+          .containsExactlyInAnyOrder("north | 1", "south | 1");
+      assertThat(monitoring.shown(OVERVIEW, PROBLEMS))
+          .noneMatch(row -> row.contains("NEEDS_PERSON"));
+      assertThat(runningCopies()).isEmpty();
+    });
   }
 
   private List<String> runningCopies() throws IOException, InterruptedException {
@@ -90,11 +89,10 @@ class MonitoringIT {
     String jobId =
         client.submit(
             ClusterClient.copy(imageId, "north", "south").put("maxBytesPerSecond", 128 << 10));
-    await(
-        () -> {
-          assertThat(monitoring.shown(OVERVIEW, "Open jobs")).containsExactly("1");
-          assertThat(runningCopies()).singleElement().asString().contains("web:1");
-        });
+    await(() -> {
+      assertThat(monitoring.shown(OVERVIEW, "Open jobs")).containsExactly("1");
+      assertThat(runningCopies()).singleElement().asString().contains("web:1");
+    });
     client.call(JobApi.LIMIT_JOB.of(jobId), new JobApi.JobLimit(Optional.of(0L), Optional.empty()));
     client.awaitSucceeded(jobId);
   }
@@ -103,32 +101,30 @@ class MonitoringIT {
     cluster.terminal().here("account", "create", "first");
     cluster.standbyTerminal().here("account", "create", "second");
     for (Terminal terminal : List.of(cluster.ownerTerminal(), cluster.standbyTerminal())) {
-      await(
-          () -> {
-            JsonNode log = terminal.client().get("/v1/audit", Map.of("steps", "false"));
-            assertThat(log.findValuesAsText("activity"))
-                .containsExactly(
-                    "Create an account",
-                    "Create an account",
-                    "Limit a job's rate",
-                    "Copy an image",
-                    "Import an image");
-            assertThat(Set.copyOf(log.findValuesAsText("recordedBy"))).hasSize(2);
-            assertThat(log.has("missingCoordinators")).isFalse();
-          });
+      await(() -> {
+        JsonNode log = terminal.client().get("/v1/audit", Map.of("steps", "false"));
+        assertThat(log.findValuesAsText("activity"))
+            .containsExactly(
+                "Create an account",
+                "Create an account",
+                "Limit a job's rate",
+                "Copy an image",
+                "Import an image");
+        assertThat(Set.copyOf(log.findValuesAsText("recordedBy"))).hasSize(2);
+        assertThat(log.has("missingCoordinators")).isFalse();
+      });
     }
   }
 
   private void takeSouthOffline() {
     cluster.stop(SOUTH);
-    await(
-        () -> {
-          assertThat(monitoring.shown(OVERVIEW, "Sites without contact")).containsExactly("1");
-          assertThat(monitoring.shown(OVERVIEW, SITES))
-              .containsExactlyInAnyOrder("north | 1", "south | 0");
-          assertThat(monitoring.shown(OVERVIEW, PROBLEMS))
-              .anyMatch(row -> row.contains("south is offline"));
-        });
+    await(() -> {
+      assertThat(monitoring.shown(OVERVIEW, "Sites without contact")).containsExactly("1");
+      assertThat(monitoring.shown(OVERVIEW, SITES))
+          .containsExactlyInAnyOrder("north | 1", "south | 0");
+      assertThat(monitoring.shown(OVERVIEW, PROBLEMS))
+          .anyMatch(row -> row.contains("south is offline"));
+    });
   }
 
   private void loseSouthsImage() throws IOException {
@@ -156,38 +152,33 @@ class MonitoringIT {
                 .valueStream()
                 .map(JsonNode::asText))
         .containsExactly(first.name());
-    await(
-        () ->
-            assertThat(monitoring.delivered())
-                .anySatisfy(
-                    alert -> {
-                      assertThat(alert.at("/labels/code").asText()).isEqualTo("IMAGES_LOST");
-                      assertThat(alert.at("/annotations/summary").asText())
-                          .isEqualTo("south has lost images");
-                      assertThat(alert.at("/annotations/description").asText())
-                          .contains("sealift image repair web:1 --region south");
-                    }));
+    await(() ->
+        assertThat(monitoring.delivered())
+            .anySatisfy(alert -> {
+              assertThat(alert.at("/labels/code").asText()).isEqualTo("IMAGES_LOST");
+              assertThat(alert.at("/annotations/summary").asText())
+                  .isEqualTo("south has lost images");
+              assertThat(alert.at("/annotations/description").asText())
+                  .contains("sealift image repair web:1 --region south");
+            }));
 
     cluster.kill(first.withNumber(3 - first.number()));
-    await(
-        () -> {
-          assertThat(monitoring.shown(OVERVIEW, "Engine owners")).containsExactly("0");
-          assertThat(monitoring.shown(OVERVIEW, "Sites without contact")).isEmpty();
-          assertThat(monitoring.shown(OVERVIEW, "Open jobs")).isEmpty();
-          assertThat(monitoring.shown(OVERVIEW, PROBLEMS))
-              .containsExactly("No coordinator answers | NEEDS_PERSON | NaN");
-          for (String table :
-              List.of(SITES, "Who lacks the latest version?", "What waits for approval?")) {
-            assertThat(monitoring.shown(OVERVIEW, table)).containsExactly("Unknown | NaN");
-          }
-        });
+    await(() -> {
+      assertThat(monitoring.shown(OVERVIEW, "Engine owners")).containsExactly("0");
+      assertThat(monitoring.shown(OVERVIEW, "Sites without contact")).isEmpty();
+      assertThat(monitoring.shown(OVERVIEW, "Open jobs")).isEmpty();
+      assertThat(monitoring.shown(OVERVIEW, PROBLEMS))
+          .containsExactly("No coordinator answers | NEEDS_PERSON | NaN");
+      for (String table :
+          List.of(SITES, "Who lacks the latest version?", "What waits for approval?")) {
+        assertThat(monitoring.shown(OVERVIEW, table)).containsExactly("Unknown | NaN");
+      }
+    });
   }
 
   private void awaitProblem(String message) {
-    await(
-        () ->
-            assertThat(monitoring.shown(OVERVIEW, PROBLEMS))
-                .anyMatch(row -> row.contains(message)));
+    await(() ->
+        assertThat(monitoring.shown(OVERVIEW, PROBLEMS)).anyMatch(row -> row.contains(message)));
   }
 
   private static void await(ThrowingRunnable assertions) {

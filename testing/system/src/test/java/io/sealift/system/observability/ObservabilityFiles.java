@@ -89,16 +89,15 @@ public final class ObservabilityFiles {
     page.lines()
         .map(ROW::matcher)
         .filter(Matcher::find)
-        .forEach(
-            row -> {
-              if (row.group(2).equals("histogram")) {
-                names.add(row.group(1) + "_bucket");
-                names.add(row.group(1) + "_count");
-                names.add(row.group(1) + "_sum");
-              } else {
-                names.add(row.group(1));
-              }
-            });
+        .forEach(row -> {
+          if (row.group(2).equals("histogram")) {
+            names.add(row.group(1) + "_bucket");
+            names.add(row.group(1) + "_count");
+            names.add(row.group(1) + "_sum");
+          } else {
+            names.add(row.group(1));
+          }
+        });
     return names;
   }
 }

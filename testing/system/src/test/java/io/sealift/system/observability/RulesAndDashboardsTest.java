@@ -99,16 +99,14 @@ class RulesAndDashboardsTest {
     assertThat(
             ObservabilityFiles.elements(panels)
                 .filter(panel -> panel.path("type").asText().matches("stat|table")))
-        .allSatisfy(
-            panel ->
-                assertThat(panel.path("targets"))
-                    .allMatch(target -> target.path("instant").asBoolean()))
+        .allSatisfy(panel ->
+            assertThat(panel.path("targets"))
+                .allMatch(target -> target.path("instant").asBoolean()))
         .filteredOn(panel -> panel.path("type").asText().equals("stat"))
-        .allSatisfy(
-            panel -> {
-              assertThat(panel.at("/fieldConfig/defaults/thresholds/steps")).isNotEmpty();
-              assertThat(panel.at("/fieldConfig/defaults/noValue").asText()).isEqualTo("Unknown");
-            });
+        .allSatisfy(panel -> {
+          assertThat(panel.at("/fieldConfig/defaults/thresholds/steps")).isNotEmpty();
+          assertThat(panel.at("/fieldConfig/defaults/noValue").asText()).isEqualTo("Unknown");
+        });
   }
 
   @ParameterizedTest

@@ -40,13 +40,12 @@ class TraceScopeTest {
 
   @Test
   void aScopeEndsWithAFailure() {
-    assertThatThrownBy(
-            () ->
-                TraceScope.within(
-                    OUTER,
-                    () -> {
-                      throw new IOException("gone");
-                    }))
+    assertThatThrownBy(() ->
+            TraceScope.within(
+                OUTER,
+                () -> {
+                  throw new IOException("gone");
+                }))
         .isInstanceOf(IOException.class);
 
     assertThat(current()).isNull();

@@ -95,25 +95,22 @@ class BackupPageIT {
 
       Awaitility.await()
           .atMost(SealiftProcess.TIMEOUT)
-          .untilAsserted(
-              () ->
-                  assertThat(
-                          images(terminal)
-                              .map(
-                                  image ->
-                                      "%s %s %s"
-                                          .formatted(
-                                              image.path("name").asText(),
-                                              image.path("region").asText(),
-                                              image.path("status").asText())))
-                      .containsExactlyInAnyOrder(
-                          "web north LOST", "web south AVAILABLE", "later north AVAILABLE"));
+          .untilAsserted(() ->
+              assertThat(
+                      images(terminal)
+                          .map(image ->
+                              "%s %s %s"
+                                  .formatted(
+                                      image.path("name").asText(),
+                                      image.path("region").asText(),
+                                      image.path("status").asText())))
+                  .containsExactlyInAnyOrder(
+                      "web north LOST", "web south AVAILABLE", "later north AVAILABLE"));
       images(terminal)
           .filter(image -> image.path("status").asText().equals("AVAILABLE"))
-          .forEach(
-              image ->
-                  terminal.assertExportIsSame(
-                      image.path("imageId").asText(), image.path("region").asText(), disk));
+          .forEach(image ->
+              terminal.assertExportIsSame(
+                  image.path("imageId").asText(), image.path("region").asText(), disk));
       assertThat(
               terminal
                   .here(
@@ -133,12 +130,11 @@ class BackupPageIT {
     terminal.here("key", "create", "--region", "south");
     Awaitility.await()
         .atMost(SealiftProcess.TIMEOUT)
-        .untilAsserted(
-            () ->
-                assertThat(terminal.get("/v1/backups").findValuesAsText("file"))
-                    .as("of the head office, north and south")
-                    .hasSize(3)
-                    .doesNotContain(before.get(0), before.get(2)));
+        .untilAsserted(() ->
+            assertThat(terminal.get("/v1/backups").findValuesAsText("file"))
+                .as("of the head office, north and south")
+                .hasSize(3)
+                .doesNotContain(before.get(0), before.get(2)));
   }
 
   private void saveRecoveryKey(SealiftProcess up) throws IOException {

@@ -69,13 +69,12 @@ class CommandLineIT {
     assertThat(target.path("region").asText()).isEqualTo("south");
     JsonNode images = terminal.json("image", "list", "--region", "south").path("images");
     assertThat(images)
-        .anySatisfy(
-            image -> {
-              assertThat(image.path("imageId")).isEqualTo(target.path("imageId"));
-              assertThat(image.path("name").asText()).isEqualTo("one");
-              assertThat(image.path("status").asText()).isEqualTo("AVAILABLE");
-              assertThat(image.path("progress").asInt()).isEqualTo(100);
-            });
+        .anySatisfy(image -> {
+          assertThat(image.path("imageId")).isEqualTo(target.path("imageId"));
+          assertThat(image.path("name").asText()).isEqualTo("one");
+          assertThat(image.path("status").asText()).isEqualTo("AVAILABLE");
+          assertThat(image.path("progress").asInt()).isEqualTo(100);
+        });
   }
 
   /** The launcher gives each command only some of the libraries. */

@@ -31,10 +31,9 @@ class DemoIT {
     assertThat(outcome.path("exports").findValuesAsText("version")).containsExactly("1", "2", "1");
     assertThat(outcome.path("copies"))
         .hasSize(3)
-        .allSatisfy(
-            copy ->
-                assertThat(copy.path("bytesTransferred").asLong())
-                    .isBetween(1L, copy.path("bytesTotal").asLong() / 4));
+        .allSatisfy(copy ->
+            assertThat(copy.path("bytesTransferred").asLong())
+                .isBetween(1L, copy.path("bytesTotal").asLong() / 4));
     assertThat(demo.err())
         .contains("web:1 is up to date", "web:2 is released", "2 (withdrawn)", "1 (latest)");
     // Only a slow machine prints progress.

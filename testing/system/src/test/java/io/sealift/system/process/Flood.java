@@ -31,6 +31,8 @@ final class Flood implements AutoCloseable {
   private volatile boolean isOver;
 
   /**
+   * Floods a port with connections that send these bytes.
+   *
    * @param tls makes a handshake first, unless it is null
    * @param kept how many of the newest connections stay open
    */

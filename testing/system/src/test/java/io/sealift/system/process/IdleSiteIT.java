@@ -84,7 +84,7 @@ class IdleSiteIT {
   @Timeout(4 * 3600)
   void anIdleSiteAmongThirtyIsNearlyFreeAndACopyWakesIt() throws Exception {
     Path disk = DiskImages.write(work.resolve("disk.raw"), 1, 1);
-    SealiftProcess unused = startRealSitesWith(disk);
+    var _ = startRealSitesWith(disk);
     simulateTheOtherSites(addressOfHub());
     pass(UNTIL_REST);
 
@@ -256,13 +256,11 @@ class IdleSiteIT {
   private AgentRegistered addressOfHub() throws Exception {
     List<String> found = new CopyOnWriteArrayList<>();
     try (TopicReader reader =
-        directives(
-            record -> {
-              if (record.value() != null
-                  && String.valueOf(record.key()).startsWith("address/hub/")) {
-                found.add(new String(record.value(), StandardCharsets.UTF_8));
-              }
-            })) {
+        directives(record -> {
+          if (record.value() != null && String.valueOf(record.key()).startsWith("address/hub/")) {
+            found.add(new String(record.value(), StandardCharsets.UTF_8));
+          }
+        })) {
       reader.awaitCaughtUp(ClusterClient.TIMEOUT);
     }
     return decode(found.get(0));

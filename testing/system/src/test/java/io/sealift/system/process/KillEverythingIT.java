@@ -229,12 +229,8 @@ class KillEverythingIT {
     try {
       String manifest = Files.readString(snapshot(target).resolve("manifest.json"));
       return files.stream()
-          .map(
-              file ->
-                  file.getFileName()
-                      .toString()
-                      .replaceFirst("^\\d+-", "")
-                      .replaceFirst("\\.seg.*", ""))
+          .map(file ->
+              file.getFileName().toString().replaceFirst("^\\d+-", "").replaceFirst("\\.seg.*", ""))
           .filter(attempt -> !manifest.contains(attempt))
           .count();
     } catch (IOException e) {

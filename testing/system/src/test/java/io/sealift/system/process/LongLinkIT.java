@@ -152,7 +152,7 @@ class LongLinkIT {
       costs.add(cost);
       sites.run("image", "delete", "far:1", "--region", "shop");
     }
-    return Collections.min(costs, Comparator.comparing(Cost::seconds));
+    return Collections.min(costs, Comparator.comparingDouble(Cost::seconds));
   }
 
   private Terminal startRoles(SeparateRoles cluster, LongLink link) {

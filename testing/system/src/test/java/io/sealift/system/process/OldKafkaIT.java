@@ -19,6 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * last one of Kafka 3, and a new one whose features were never upgraded.
  */
 class OldKafkaIT {
+  @SuppressWarnings("InlineFormatString") // It is too long to read inside a call.
   private static final String SETTINGS =
       """
       node.id=1

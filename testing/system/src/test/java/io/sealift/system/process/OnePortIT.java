@@ -131,18 +131,15 @@ class OnePortIT {
 
   @Test
   void backupsTravelBothWays() throws IOException {
-    SavedBackup unused = sites.backUp();
+    var _ = sites.backUp();
 
     await()
-        .untilAsserted(
-            () -> {
-              JsonNode machines = sites.terminal().get("/v1/backups").required("machines");
-              assertThat(machines.findValuesAsText("region")).containsAll(BRANCHES);
-              assertThat(machines.findValuesAsText("state")).containsOnly("SAFE");
-              assertThat(machines.requiredAt("/0/keptAt"))
-                  .map(JsonNode::asText)
-                  .containsAll(BRANCHES);
-            });
+        .untilAsserted(() -> {
+          JsonNode machines = sites.terminal().get("/v1/backups").required("machines");
+          assertThat(machines.findValuesAsText("region")).containsAll(BRANCHES);
+          assertThat(machines.findValuesAsText("state")).containsOnly("SAFE");
+          assertThat(machines.requiredAt("/0/keptAt")).map(JsonNode::asText).containsAll(BRANCHES);
+        });
   }
 
   @Test
@@ -201,13 +198,12 @@ class OnePortIT {
     Set<String> problems = new ConcurrentSkipListSet<>();
     await()
         .pollInterval(Duration.ofMillis(500))
-        .until(
-            () -> {
-              problems.addAll(client.get("/v1/problems").findValuesAsText("code"));
-              return client.job(job).required("state").asText().equals("SUCCEEDED")
-                  && client.get("/v1/regions").findValues("agents").stream()
-                      .allMatch(agents -> agents.asInt() == 1);
-            });
+        .until(() -> {
+          problems.addAll(client.get("/v1/problems").findValuesAsText("code"));
+          return client.job(job).required("state").asText().equals("SUCCEEDED")
+              && client.get("/v1/regions").findValues("agents").stream()
+                  .allMatch(agents -> agents.asInt() == 1);
+        });
     assertThat(problems).doesNotContain("NO_AGENT", "HEAD_OFFICE_CUT_OFF");
     assertArrived("restart", BEHIND_NGINX);
   }

@@ -63,12 +63,11 @@ class OwnKafkaIT {
       admin
           .createAcls(
               Stream.of(ResourceType.TOPIC, ResourceType.GROUP, ResourceType.TRANSACTIONAL_ID)
-                  .map(
-                      type ->
-                          acl(
-                              "tenant",
-                              new ResourcePattern(type, "images.", PatternType.PREFIXED),
-                              AclOperation.ALL))
+                  .map(type ->
+                      acl(
+                          "tenant",
+                          new ResourcePattern(type, "images.", PatternType.PREFIXED),
+                          AclOperation.ALL))
                   .toList())
           .all()
           .get();
@@ -264,10 +263,9 @@ class OwnKafkaIT {
         .filter(topic -> !topic.startsWith("sealift."))
         .forEach(found::add);
     admin.describeAcls(AclBindingFilter.ANY).values().get().stream()
-        .filter(
-            acl ->
-                !acl.pattern().name().startsWith("sealift.")
-                    || !acl.entry().principal().matches("User:(images-.*|stage-.*|shop)"))
+        .filter(acl ->
+            !acl.pattern().name().startsWith("sealift.")
+                || !acl.entry().principal().matches("User:(images-.*|stage-.*|shop)"))
         .forEach(found::add);
     admin.describeClientQuotas(ClientQuotaFilter.all()).entities().get().entrySet().stream()
         .filter(quota -> !quota.getKey().toString().matches(".*(images|stage)-(north|south).*"))

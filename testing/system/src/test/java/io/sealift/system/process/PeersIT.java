@@ -39,10 +39,9 @@ class PeersIT {
   private static void awaitOpenLinks(Terminal terminal, int count) {
     Awaitility.await()
         .atMost(ClusterClient.TIMEOUT)
-        .untilAsserted(
-            () ->
-                assertThat(terminal.get("/v1/links").findValuesAsText("state"))
-                    .hasSize(count)
-                    .containsOnly("OPEN"));
+        .untilAsserted(() ->
+            assertThat(terminal.get("/v1/links").findValuesAsText("state"))
+                .hasSize(count)
+                .containsOnly("OPEN"));
   }
 }

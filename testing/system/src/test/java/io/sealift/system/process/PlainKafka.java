@@ -28,6 +28,7 @@ final class PlainKafka implements AutoCloseable {
   /** The release of Sealift's own client, which is the newest one. */
   static final String NEWEST = AppInfoParser.getVersion();
 
+  @SuppressWarnings("InlineFormatString") // It is too long to read inside a call.
   private static final String SETTINGS =
       """
       node.id=1
@@ -59,6 +60,7 @@ final class PlainKafka implements AutoCloseable {
       share.coordinator.state.topic.replication.factor=1
       share.coordinator.state.topic.min.isr=1
       """;
+
   private static final String JAVA =
       "java -Xmx512m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -cp $(cat jars) ";
 
@@ -99,10 +101,9 @@ final class PlainKafka implements AutoCloseable {
             tokens.keysUrl()));
     String logins =
         Stream.concat(Stream.of("admin"), Stream.of(users))
-            .map(
-                user ->
-                    " --add-scram 'SCRAM-SHA-512=[name=%s,password=%s]'"
-                        .formatted(user, password(user)))
+            .map(user ->
+                " --add-scram 'SCRAM-SHA-512=[name=%s,password=%s]'"
+                    .formatted(user, password(user)))
             .collect(Collectors.joining());
     place.run(
         JAVA
@@ -164,12 +165,11 @@ final class PlainKafka implements AutoCloseable {
         .atMost(SealiftProcess.TIMEOUT)
         .ignoreExceptions()
         .failFast(() -> assertThat(process.isAlive()).as(process.err()).isTrue())
-        .until(
-            () -> {
-              try (Admin admin = Admin.create(clientOf("admin").admin(Duration.ofSeconds(5)))) {
-                return admin.describeCluster().nodes().get().size() == 1;
-              }
-            });
+        .until(() -> {
+          try (Admin admin = Admin.create(clientOf("admin").admin(Duration.ofSeconds(5)))) {
+            return admin.describeCluster().nodes().get().size() == 1;
+          }
+        });
     return process;
   }
 

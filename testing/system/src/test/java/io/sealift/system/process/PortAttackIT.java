@@ -261,11 +261,10 @@ class PortAttackIT {
     try {
       Awaitility.await()
           .atMost(PATIENCE)
-          .untilAsserted(
-              () ->
-                  assertThat(Stream.of(floods).map(Flood::sent).toList())
-                      .allMatch(sent -> sent >= 250)
-                      .anyMatch(sent -> sent >= connections));
+          .untilAsserted(() ->
+              assertThat(Stream.of(floods).map(Flood::sent).toList())
+                  .allMatch(sent -> sent >= 250)
+                  .anyMatch(sent -> sent >= connections));
       importAndExport();
       meanwhile.run();
     } finally {
@@ -287,10 +286,8 @@ class PortAttackIT {
       awaitOnlyProblem("KAFKA_UNAVAILABLE", "Kafka does not answer");
       Awaitility.await()
           .atMost(PATIENCE)
-          .until(
-              () ->
-                  StrictJson.mapper().readTree(status().out()).at("/regions/0/agents").asInt()
-                      == 0);
+          .until(() ->
+              StrictJson.mapper().readTree(status().out()).at("/regions/0/agents").asInt() == 0);
       awaitOnlyProblem("KAFKA_UNAVAILABLE", "Kafka does not answer");
       assertThat(isReady(api)).isFalse();
     } finally {
@@ -329,21 +326,20 @@ class PortAttackIT {
     Awaitility.await()
         .atMost(PATIENCE)
         .pollInterval(Duration.ofSeconds(1))
-        .untilAsserted(
-            () -> {
-              Terminal.Ended status = status();
-              assertThat(status.exitCode()).isEqualTo(1);
-              assertThat(status.out()).isNotEmpty();
-              List<JsonNode> urgent =
-                  StrictJson.mapper()
-                      .readTree(status.out())
-                      .path("problems")
-                      .valueStream()
-                      .filter(problem -> problem.path("severity").asText().equals("NEEDS_PERSON"))
-                      .toList();
-              assertThat(urgent).extracting(one -> one.path("code").asText()).containsExactly(code);
-              assertThat(urgent.get(0).toString()).contains(words);
-            });
+        .untilAsserted(() -> {
+          Terminal.Ended status = status();
+          assertThat(status.exitCode()).isEqualTo(1);
+          assertThat(status.out()).isNotEmpty();
+          List<JsonNode> urgent =
+              StrictJson.mapper()
+                  .readTree(status.out())
+                  .path("problems")
+                  .valueStream()
+                  .filter(problem -> problem.path("severity").asText().equals("NEEDS_PERSON"))
+                  .toList();
+          assertThat(urgent).extracting(one -> one.path("code").asText()).containsExactly(code);
+          assertThat(urgent.get(0).toString()).contains(words);
+        });
   }
 
   private Terminal.Ended status() {

@@ -240,10 +240,8 @@ class ProducersIT {
           .contains("may only copy inside in north, south");
       assertThat(limited.ask(cancel(foreign)).at("/data/code").asText()).isEqualTo("NOT_FOUND");
       assertThat(other.ask(cancel(job)).at("/data/code").asText()).isEqualTo("FORBIDDEN");
-      assertThatThrownBy(
-              () ->
-                  TopicRecords.read(
-                      limited.kafka, Topics.DEFAULT.jobEvents() + "." + ADMINISTRATOR))
+      assertThatThrownBy(() ->
+              TopicRecords.read(limited.kafka, Topics.DEFAULT.jobEvents() + "." + ADMINISTRATOR))
           .isInstanceOf(TopicAuthorizationException.class);
       assertThat(type(limited.ask(cancel(job)))).isEqualTo("cancel.accepted");
       other.ask(cancel(foreign));

@@ -142,10 +142,8 @@ http {
     processes.add(process);
     Awaitility.await()
         .atMost(SealiftProcess.TIMEOUT)
-        .until(
-            () ->
-                !process.isAlive()
-                    || !network.on(proxy, "ss", "-Hltn", "sport", ":" + port).isBlank());
+        .until(() ->
+            !process.isAlive() || !network.on(proxy, "ss", "-Hltn", "sport", ":" + port).isBlank());
     assertThat(process.isAlive()).as(process.err()).isTrue();
   }
 

@@ -89,9 +89,7 @@ class PublicCertificateIT {
     Awaitility.await()
         .atMost(limit)
         .pollInterval(Duration.ofSeconds(1))
-        .until(
-            () ->
-                ServerCertificateProbe.of(address, Optional.empty(), limit)
-                    .equals(next.certificate()));
+        .until(() ->
+            ServerCertificateProbe.of(address, Optional.empty(), limit).equals(next.certificate()));
   }
 }

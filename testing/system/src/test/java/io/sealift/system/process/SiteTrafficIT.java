@@ -160,15 +160,14 @@ class SiteTrafficIT {
   }
 
   private static double assertRate(String when, List<Sample> samples, long limit) {
-    double average = samples.get(samples.size() - 1).rateSince(samples.get(0)) / limit;
+    double average = samples.getLast().rateSince(samples.get(0)) / limit;
     double highest =
         samples.stream()
-            .flatMap(
-                first ->
-                    samples.stream()
-                        .filter(last -> last.nanos() - first.nanos() >= 10e9)
-                        .limit(1)
-                        .map(last -> last.rateSince(first) / limit))
+            .flatMap(first ->
+                samples.stream()
+                    .filter(last -> last.nanos() - first.nanos() >= 10e9)
+                    .limit(1)
+                    .map(last -> last.rateSince(first) / limit))
             .max(Comparator.naturalOrder())
             .orElseThrow();
     System.out.printf(

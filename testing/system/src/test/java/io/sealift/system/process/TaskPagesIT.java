@@ -230,10 +230,9 @@ class TaskPagesIT {
     Terminal user = ownerOfAnImage("password", directory);
     Awaitility.await()
         .atMost(SealiftProcess.TIMEOUT)
-        .until(
-            () ->
-                Files.readString(cluster.directory().resolve("logs/sealift.log"))
-                    .contains("key ring sealed under its new password"));
+        .until(() ->
+            Files.readString(cluster.directory().resolve("logs/sealift.log"))
+                .contains("key ring sealed under its new password"));
     administrator.run(List.of(enter, "sed -i 2d password"));
     user.assertExportIsSame("web", "north", directory.resolve("own.raw"));
   }

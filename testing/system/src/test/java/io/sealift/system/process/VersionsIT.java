@@ -117,26 +117,24 @@ class VersionsIT {
         .atMost(TIMEOUT.multipliedBy(5))
         .pollInSameThread()
         .pollInterval(Duration.ofMillis(20))
-        .until(
-            () -> {
-              int latest = latest();
-              // An image is unreachable while the agent of its region is silent.
-              assertThat(states(latest))
-                  .as("web:%d", latest)
-                  .containsOnlyKeys(REGIONS)
-                  .allSatisfy(
-                      (region, state) -> assertThat(state).isIn("AVAILABLE", "UNREACHABLE"));
-              if (latest > exported.get() && outage.tryLock()) {
-                try {
-                  REGIONS.forEach(
-                      region -> terminal.assertExportIsSame("web:" + latest, region, disk(latest)));
-                  exported.set(latest);
-                } finally {
-                  outage.unlock();
-                }
-              }
-              return exported.get() == VERSIONS;
-            });
+        .until(() -> {
+          int latest = latest();
+          // An image is unreachable while the agent of its region is silent.
+          assertThat(states(latest))
+              .as("web:%d", latest)
+              .containsOnlyKeys(REGIONS)
+              .allSatisfy((region, state) -> assertThat(state).isIn("AVAILABLE", "UNREACHABLE"));
+          if (latest > exported.get() && outage.tryLock()) {
+            try {
+              REGIONS.forEach(
+                  region -> terminal.assertExportIsSame("web:" + latest, region, disk(latest)));
+              exported.set(latest);
+            } finally {
+              outage.unlock();
+            }
+          }
+          return exported.get() == VERSIONS;
+        });
   }
 
   private void awaitExport(Future<?> polling, int version) {
@@ -152,13 +150,12 @@ class VersionsIT {
     Awaitility.await(subject)
         .atMost(TIMEOUT)
         .pollInterval(Duration.ofMillis(50))
-        .until(
-            () -> {
-              if (polling.isDone()) {
-                polling.get();
-              }
-              return condition.call();
-            });
+        .until(() -> {
+          if (polling.isDone()) {
+            polling.get();
+          }
+          return condition.call();
+        });
   }
 
   private JsonNode named() {
@@ -183,28 +180,23 @@ class VersionsIT {
   private void assertStoresHoldExactlyTheKeptVersions() {
     Awaitility.await("retention")
         .atMost(TIMEOUT)
-        .untilAsserted(
-            () -> {
-              List<JsonNode> images =
-                  terminal.get("/v1/images").path("images").valueStream().toList();
-              for (String region : REGIONS) {
-                List<JsonNode> here =
-                    images.stream()
-                        .filter(image -> image.path("region").asText().equals(region))
-                        .toList();
-                assertThat(here)
-                    .map(image -> image.path("version").asInt())
-                    .containsExactlyInAnyOrder(2, 3, 4);
-                assertThat(
-                        work.resolve("regions/%s/store/snapshots".formatted(region))
-                            .toFile()
-                            .list())
-                    .containsExactlyInAnyOrderElementsOf(
-                        here.stream()
-                            .map(image -> image.requiredAt("/disks/0/snapshotId").asText())
-                            .toList());
-              }
-            });
+        .untilAsserted(() -> {
+          List<JsonNode> images = terminal.get("/v1/images").path("images").valueStream().toList();
+          for (String region : REGIONS) {
+            List<JsonNode> here =
+                images.stream()
+                    .filter(image -> image.path("region").asText().equals(region))
+                    .toList();
+            assertThat(here)
+                .map(image -> image.path("version").asInt())
+                .containsExactlyInAnyOrder(2, 3, 4);
+            assertThat(work.resolve("regions/%s/store/snapshots".formatted(region)).toFile().list())
+                .containsExactlyInAnyOrderElementsOf(
+                    here.stream()
+                        .map(image -> image.requiredAt("/disks/0/snapshotId").asText())
+                        .toList());
+          }
+        });
     for (int version = VERSIONS - KEEP + 1; version < VERSIONS; version++) {
       for (String region : REGIONS) {
         terminal.assertExportIsSame("web:" + version, region, disk(version));

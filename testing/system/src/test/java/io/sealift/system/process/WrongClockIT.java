@@ -103,17 +103,15 @@ class WrongClockIT {
     Map<String, String> environment = new HashMap<>(clocks.environment(SERVER));
     environment.put("XDG_CONFIG_HOME", work.resolve("config").toString());
     Terminal atServer = new Terminal(work, environment);
-    eventually(
-        () ->
-            assertThat(atServer.run("status").out())
-                .contains("The coordinator's clock is 400 days ahead"));
+    eventually(() ->
+        assertThat(atServer.run("status").out())
+            .contains("The coordinator's clock is 400 days ahead"));
     assertThat(terminal.runHere("status").err()).contains("this server's clock, which shows");
     clocks.set(SERVER, Duration.ZERO);
 
-    eventually(
-        () ->
-            assertThat(terminal.runHere("status", "--json").succeeded().out())
-                .doesNotContain("CLOCK_", "RECONNECTING"));
+    eventually(() ->
+        assertThat(terminal.runHere("status", "--json").succeeded().out())
+            .doesNotContain("CLOCK_", "RECONNECTING"));
     assertCopies();
     terminal.here("image", "verify", "web:1", "--region", SERVER);
     assertThat(terminal.here("key", "list").toString()).contains(key);
@@ -124,25 +122,21 @@ class WrongClockIT {
   @Order(3)
   void aSiteWithAWrongClockIsNamedAndReconnectsAfterTheCorrection() throws Exception {
     clocks.set(SHOP, Duration.ofDays(-3));
-    eventually(
-        () ->
-            assertThat(terminal.runHere("status").out())
-                .contains("in region shop is 3 days behind"));
+    eventually(() ->
+        assertThat(terminal.runHere("status").out()).contains("in region shop is 3 days behind"));
 
     // For the site, the broker's certificate has expired now. The step back ends its connections.
     clocks.set(SHOP, Duration.ofDays(4_000));
     eventually(() -> assertThat(terminal.runHere("status").out()).doesNotContain("3 days behind"));
     clocks.set(SHOP, Duration.ofDays(3_000));
-    eventually(
-        () ->
-            assertThat(terminal.runHere("status", "--json").out())
-                .containsAnyOf("RECONNECTING", "shop is offline"));
+    eventually(() ->
+        assertThat(terminal.runHere("status", "--json").out())
+            .containsAnyOf("RECONNECTING", "shop is offline"));
     clocks.set(SHOP, Duration.ZERO);
 
-    eventually(
-        () ->
-            assertThat(terminal.runHere("status", "--json").succeeded().out())
-                .doesNotContain("CLOCK_", "RECONNECTING"));
+    eventually(() ->
+        assertThat(terminal.runHere("status", "--json").succeeded().out())
+            .doesNotContain("CLOCK_", "RECONNECTING"));
     assertCopies();
   }
 
@@ -156,10 +150,9 @@ class WrongClockIT {
 
     clocks.set(SERVER, Duration.ZERO);
 
-    eventually(
-        () ->
-            assertThat(terminal.runHere("status", "--json").succeeded().out())
-                .doesNotContain("CLOCK_", "RECONNECTING"));
+    eventually(() ->
+        assertThat(terminal.runHere("status", "--json").succeeded().out())
+            .doesNotContain("CLOCK_", "RECONNECTING"));
     assertCopies();
     terminal.here("image", "verify", "web:1", "--region", SERVER);
     assertThat(newestTimestamp(Topics.DEFAULT.journal())).isBefore(Instant.now().plusSeconds(60));

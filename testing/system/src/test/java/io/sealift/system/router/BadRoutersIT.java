@@ -188,9 +188,13 @@ class BadRoutersIT {
     WallClocks clocks = new WallClocks(files);
     requireSoftware(clocks.arePossible(), "cc is not installed");
     clocks.set(RUNNER, Duration.ofMinutes(20));
-    String doctor = "LD_PRELOAD=%1$s/wall-clock.so WALL_CLOCK=%1$s/runner.clock sealift doctor";
 
-    assertThat(routers.failing(RUNNER, doctor.formatted(files))).containsPattern("FAILED +clock");
+    assertThat(
+            routers.failing(
+                RUNNER,
+                "LD_PRELOAD=%1$s/wall-clock.so WALL_CLOCK=%1$s/runner.clock sealift doctor"
+                    .formatted(files)))
+        .containsPattern("FAILED +clock");
   }
 
   @Test
@@ -218,10 +222,9 @@ class BadRoutersIT {
     Awaitility.await()
         .atMost(Routers.TIMEOUT)
         .pollInterval(Duration.ofSeconds(2))
-        .untilAsserted(
-            () ->
-                assertThat(routers.on(site, "ss -Htno state established dport " + port))
-                    .containsPattern("keepalive,[12]\\dsec")
-                    .doesNotContain("min"));
+        .untilAsserted(() ->
+            assertThat(routers.on(site, "ss -Htno state established dport " + port))
+                .containsPattern("keepalive,[12]\\dsec")
+                .doesNotContain("min"));
   }
 }

@@ -102,8 +102,13 @@ final class Routers extends MachineCluster {
 
   @Override
   public void stop(Role... roles) {
-    String line = "pid=$(cat %s.pid); kill $pid; while [ -e /proc/$pid/exe ]; do sleep 0.1; done";
-    Stream.of(roles).forEach(role -> on(role.site(), line.formatted(role.command())));
+
+    Stream.of(roles)
+        .forEach(role ->
+            on(
+                role.site(),
+                "pid=$(cat %s.pid); kill $pid; while [ -e /proc/$pid/exe ]; do sleep 0.1; done"
+                    .formatted(role.command())));
   }
 
   @Override

@@ -40,14 +40,12 @@ public final class PatchInvariant {
     this.cluster = cluster;
     cluster
         .broker()
-        .observe(
-            record -> {
-              if (cluster.sites().stream()
-                  .anyMatch(
-                      site -> Topics.DEFAULT.copyTasks(site.region()).equals(record.topic()))) {
-                published(record.value());
-              }
-            });
+        .observe(record -> {
+          if (cluster.sites().stream()
+              .anyMatch(site -> Topics.DEFAULT.copyTasks(site.region()).equals(record.topic()))) {
+            published(record.value());
+          }
+        });
     cluster.network().observe(this::pulled);
   }
 
@@ -101,16 +99,14 @@ public final class PatchInvariant {
         .office()
         .state()
         .snapshot(id)
-        .filter(
-            snapshot ->
-                snapshot.damage().isEmpty() && snapshot.keyReference().equals(KeyReference.DEFAULT))
+        .filter(snapshot ->
+            snapshot.damage().isEmpty() && snapshot.keyReference().equals(KeyReference.DEFAULT))
         .filter(snapshot -> !cluster.site(snapshot.region()).disk().hasFailedSince(plan.atNanos()))
-        .filter(
-            snapshot ->
-                Files.exists(
-                    new SimulatedImages(cluster)
-                        .directory(snapshot.region(), id)
-                        .resolve(StoreLayout.MANIFEST_FILE)))
+        .filter(snapshot ->
+            Files.exists(
+                new SimulatedImages(cluster)
+                    .directory(snapshot.region(), id)
+                    .resolve(StoreLayout.MANIFEST_FILE)))
         .isPresent();
   }
 }

@@ -52,7 +52,7 @@ class SimulatedClusterTest {
       Instant start = cluster.simulation().now();
       byte[] disk = new byte[4096];
       disk[0] = 1;
-      var unused = new SimulatedImages(cluster).importDisk("web", north, disk);
+      var _ = new SimulatedImages(cluster).importDisk("web", north, disk);
 
       assertThat(cluster.simulation().now()).isBefore(start.plusSeconds(3));
     }
@@ -96,11 +96,10 @@ class SimulatedClusterTest {
 
     Awaitility.await()
         .atMost(Duration.ofMinutes(1))
-        .until(
-            () -> {
-              System.gc();
-              return simulation.get() == null;
-            });
+        .until(() -> {
+          System.gc();
+          return simulation.get() == null;
+        });
   }
 
   private static WeakReference<Simulation> runAndClose() {

@@ -70,7 +70,7 @@ public record SimulatedImages(SimulatedCluster cluster) {
       UploadComplete done =
           new SiteCalls(cluster.network(), user, offer.endpoint()).upload(offer, disk);
       var unusedOffer = awaitOffer(key, job, done.disks().get(0).dataSegments().size());
-      var unused = office.call(key, TransferApi.COMPLETE_IMPORT.of(job), done);
+      var _ = office.call(key, TransferApi.COMPLETE_IMPORT.of(job), done);
     }
     return office.call(key, JobApi.GET_JOB.of(job));
   }
@@ -78,7 +78,7 @@ public record SimulatedImages(SimulatedCluster cluster) {
   /** Waits until the target is prepared, and the journal knows this many of its segments. */
   private UploadJson awaitOffer(AccessKey key, String job, int segments)
       throws IOException, InterruptedException {
-    boolean unused = cluster.simulation().runUntil(() -> isPrepared(job), Duration.ofSeconds(30));
+    boolean _ = cluster.simulation().runUntil(() -> isPrepared(job), Duration.ofSeconds(30));
     cluster.run(Duration.ofMillis(100)); // The API reads a replica, which follows the journal.
     cluster.run(Duration.ofMillis(100)); // The API reads the journal a little later.
     for (int poll = 0; poll < CONFIRMATION_POLLS; poll++) {

@@ -107,6 +107,6 @@ final class HostConnection implements ImageFollowUpdater.Cluster {
 
   @Override
   public void report(HostReport report) throws IOException, InterruptedException {
-    var unused = cluster.office().call(login, HostReportApi.REPORT_HOST, report);
+    var _ = cluster.office().call(login, HostReportApi.REPORT_HOST, report);
   }
 }

@@ -100,10 +100,9 @@ public final class MemoryPlatform implements VmTemplatePlatform {
     TemplateOwnershipTag tag = template.tag();
     assertThat(templates.values())
         .as("a host recognises its template of version %d, and makes no second one", tag.version())
-        .noneMatch(
-            old ->
-                old.tag().version() == tag.version()
-                    && old.tag().contentHash().equals(tag.contentHash()));
+        .noneMatch(old ->
+            old.tag().version() == tag.version()
+                && old.tag().contentHash().equals(tag.contentHash()));
     String id = "vm-" + ++created;
     templates.put(id, new Template(id, tag, false, false));
     step();

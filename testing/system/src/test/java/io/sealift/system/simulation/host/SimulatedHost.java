@@ -188,11 +188,10 @@ public final class SimulatedHost {
     scheduleAfter(Duration.ofSeconds(270));
     process
         .worker("follow")
-        .execute(
-            () -> {
-              follow(process, byTimer, acceptsOlder);
-              process.kill();
-            });
+        .execute(() -> {
+          follow(process, byTimer, acceptsOlder);
+          process.kill();
+        });
   }
 
   private void follow(SimulatedProcess process, boolean byTimer, boolean acceptsOlder)
@@ -202,7 +201,7 @@ public final class SimulatedHost {
       AccessKey key = login.get().orElseThrow(() -> new IOException("the host has no login"));
       var cache =
           new TemplateDiskCache(Files.createDirectories(directory.resolve("cache")), config);
-      var unused =
+      var _ =
           new ImageFollowUpdater(
                   cache,
                   platform,

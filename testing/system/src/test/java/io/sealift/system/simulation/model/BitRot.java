@@ -166,12 +166,11 @@ final class BitRot {
   private boolean hasHealthyCopy(Snapshot snapshot) {
     return snapshots()
         .filter(other -> !other.equals(snapshot))
-        .anyMatch(
-            other ->
-                other.status() == Snapshot.Status.AVAILABLE
-                    && other.digest().equals(snapshot.digest())
-                    && other.account().equals(snapshot.account())
-                    && !isRotten(other.snapshotId())
-                    && view.unusableKeyState(other.keyReference()).isEmpty());
+        .anyMatch(other ->
+            other.status() == Snapshot.Status.AVAILABLE
+                && other.digest().equals(snapshot.digest())
+                && other.account().equals(snapshot.account())
+                && !isRotten(other.snapshotId())
+                && view.unusableKeyState(other.keyReference()).isEmpty());
   }
 }

@@ -132,7 +132,7 @@ final class CheckedCluster {
         site.useVault();
       }
       while (site.agents().size() < size.agentsPerRegion()) {
-        var unused = site.addAgent();
+        var _ = site.addAgent();
       }
       // Slow answers keep attempts open for long enough that faults and requests meet them.
       site.agents()
@@ -175,7 +175,7 @@ final class CheckedCluster {
 
   /** Runs the users and the faults, ends the faults, and requires that all work ends. */
   void runUntilDone(Supplier<List<String>> unfinished) {
-    var unused = new SimulatedUsers(this);
+    var _ = new SimulatedUsers(this);
     every(1_000, new Uploads(this)::startDue);
     faults.begin();
     simulation.run(Duration.ofMillis(FAULTS_MILLIS - millis()));

@@ -122,21 +122,20 @@ final class Disaster {
         .all(Image.class, Image.KIND)
         .filter(image -> image.account().equals(ACME))
         .limit(2)
-        .forEach(
-            image -> {
-              List<String> other = List.of(BOLD.value());
-              boolean shared = !view.shares().of(image).isEmpty();
-              // Commands take a while. One that arrives after the restore must not share again.
-              if (shared || backup.isEmpty()) {
-                cluster.command(
-                    ACME,
-                    new ShareImage(
-                        image.region().value(),
-                        image.imageId().value(),
-                        shared ? List.of() : other,
-                        shared ? other : List.of()));
-              }
-            });
+        .forEach(image -> {
+          List<String> other = List.of(BOLD.value());
+          boolean shared = !view.shares().of(image).isEmpty();
+          // Commands take a while. One that arrives after the restore must not share again.
+          if (shared || backup.isEmpty()) {
+            cluster.command(
+                ACME,
+                new ShareImage(
+                    image.region().value(),
+                    image.imageId().value(),
+                    shared ? List.of() : other,
+                    shared ? other : List.of()));
+          }
+        });
   }
 
   private static Set<AccessRight> accessRights(Collection<Entity> entities) {
@@ -155,7 +154,7 @@ final class Disaster {
     cluster.roles.broker().setDown(false);
     backup = view.entities();
     try {
-      long unused = cluster.office.journal().backUp(file, EngineGeneration.NONE, secrets());
+      var _ = cluster.office.journal().backUp(file, EngineGeneration.NONE, secrets());
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -207,12 +206,11 @@ final class Disaster {
   private void enableKeys() {
     if (!cluster.faulty()) {
       disabledKeys()
-          .forEach(
-              key ->
-                  cluster.command(
-                      key.owner().orElseThrow(),
-                      new Command.ChangeKey(
-                          key.keyId().value(), TaskMessage.KeyAction.ENABLE, Optional.empty())));
+          .forEach(key ->
+              cluster.command(
+                  key.owner().orElseThrow(),
+                  new Command.ChangeKey(
+                      key.keyId().value(), TaskMessage.KeyAction.ENABLE, Optional.empty())));
     }
   }
 
@@ -273,12 +271,11 @@ final class Disaster {
     return cluster.requests.sent.stream()
         .filter(UserRequests.FromApi.class::isInstance)
         .map(input -> ((UserRequests.FromApi) input).message().command())
-        .anyMatch(
-            command ->
-                (command instanceof DeleteImage delete
-                        && delete.imageId().equals(image.imageId().value()))
-                    || (command instanceof DeleteSnapshot disk
-                        && image.snapshots().contains(new SnapshotId(disk.snapshotId()))));
+        .anyMatch(command ->
+            (command instanceof DeleteImage delete
+                    && delete.imageId().equals(image.imageId().value()))
+                || (command instanceof DeleteSnapshot disk
+                    && image.snapshots().contains(new SnapshotId(disk.snapshotId()))));
   }
 
   private void requireKept(Image image) {

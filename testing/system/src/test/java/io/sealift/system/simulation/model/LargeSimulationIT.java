@@ -45,9 +45,8 @@ class LargeSimulationIT {
     cluster.roles.sites().stream()
         .skip(1)
         .flatMap(site -> site.agents().stream())
-        .forEach(
-            agent ->
-                cluster.roles.network().setLink(agent.machine(), Duration.ofSeconds(1), 1L << 30));
+        .forEach(agent ->
+            cluster.roles.network().setLink(agent.machine(), Duration.ofSeconds(1), 1L << 30));
     var crowd = new SimulatedCrowd(cluster);
     cluster.every(1_000, crowd::act);
     cluster.run();

@@ -95,10 +95,8 @@ record NameFacts(
   /** Returns the released numbers, the highest first. */
   List<Integer> released() {
     return numbers().stream()
-        .filter(
-            number ->
-                status(number) == Version.Status.RELEASED
-                    && images(number).anyMatch(Image::isFinished))
+        .filter(number ->
+            status(number) == Version.Status.RELEASED && images(number).anyMatch(Image::isFinished))
         .toList();
   }
 
@@ -128,11 +126,10 @@ record NameFacts(
   }
 
   List<RegionId> covered(List<RegionId> all) {
-    return rule.map(
-            found ->
-                found.allRegions()
-                    ? all
-                    : found.targets().stream().map(ReplicationRule.Target::region).toList())
+    return rule.map(found ->
+            found.allRegions()
+                ? all
+                : found.targets().stream().map(ReplicationRule.Target::region).toList())
         .orElse(List.of());
   }
 
@@ -173,16 +170,13 @@ record NameFacts(
   @Override
   public String toString() {
     return numbers().stream()
-        .map(
-            number ->
-                "%d %s%s %s"
-                    .formatted(
-                        number,
-                        status(number),
-                        isPinned(number) ? " pinned" : "",
-                        images(number)
-                            .map(image -> image.region() + " " + image.status())
-                            .toList()))
+        .map(number ->
+            "%d %s%s %s"
+                .formatted(
+                    number,
+                    status(number),
+                    isPinned(number) ? " pinned" : "",
+                    images(number).map(image -> image.region() + " " + image.status()).toList()))
         .collect(Collectors.joining("\n", id + " " + rule + "\n", ""));
   }
 }

@@ -105,12 +105,11 @@ final class ReferenceModel {
     records.forEach(
         (key, after) -> check(key, before.getOrDefault(key, Optional.empty()), after, moves));
     // A new owner lands again what it found: its snapshots may have been deleted since.
-    records.forEach(
-        (key, after) -> {
-          if (!after.equals(before.get(key)) && after.orElse(null) instanceof TargetCopy target) {
-            checkProgress(target);
-          }
-        });
+    records.forEach((key, after) -> {
+      if (!after.equals(before.get(key)) && after.orElse(null) instanceof TargetCopy target) {
+        checkProgress(target);
+      }
+    });
     if (batches++ % (1 + cluster.size.waiting() / 500) == 0) {
       checkOpenTargets();
     }
@@ -210,12 +209,11 @@ final class ReferenceModel {
     JobState wantedState =
         TargetMoves.outcome(
             job.targets().stream()
-                .map(
-                    region ->
-                        view.target(new TargetId(job.jobId(), region))
-                            .orElseThrow(
-                                () -> new AssertionError("R1: no target " + region + " of " + job))
-                            .state())
+                .map(region ->
+                    view.target(new TargetId(job.jobId(), region))
+                        .orElseThrow(
+                            () -> new AssertionError("R1: no target " + region + " of " + job))
+                        .state())
                 .toList());
     require(job.state() == wantedState, "R4: job should be " + wantedState, job);
   }
@@ -320,13 +318,12 @@ final class ReferenceModel {
   void requireWhole() {
     view.all(Snapshot.class, Snapshot.KIND).forEach(s -> audit.requireWhole(s.snapshotId()));
     all(Image.class, Image.KIND)
-        .forEach(
-            image ->
-                require(
-                    image.status() == ImageStatus.AVAILABLE
-                        || image.status() == ImageStatus.CREATE_FAILED,
-                    "R4: unfinished image",
-                    image));
+        .forEach(image ->
+            require(
+                image.status() == ImageStatus.AVAILABLE
+                    || image.status() == ImageStatus.CREATE_FAILED,
+                "R4: unfinished image",
+                image));
     all(CopyJob.class, CopyJob.KIND).forEach(this::checkJob);
     audit.requireOwnKeys(prepared);
   }

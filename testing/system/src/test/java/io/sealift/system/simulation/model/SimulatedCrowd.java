@@ -102,11 +102,9 @@ final class SimulatedCrowd {
             .model
             .all(CopyJob.class, CopyJob.KIND)
             .filter(job -> job.account().equals(CROWD) && job.state() == JobState.RUNNING)
-            .forEach(
-                job ->
-                    command(
-                        new Command.ControlJob(
-                            job.jobId(), Optional.empty(), Command.Action.CANCEL)));
+            .forEach(job ->
+                command(
+                    new Command.ControlJob(job.jobId(), Optional.empty(), Command.Action.CANCEL)));
       }
       return;
     }
@@ -114,15 +112,14 @@ final class SimulatedCrowd {
       copy(copied++);
     }
     imported()
-        .ifPresent(
-            image -> {
-              if (made == 0) {
-                addLibrary(image);
-              }
-              for (int i = 0; i < JOBS_AT_ONCE && made < jobs; i++) {
-                make(image.snapshots().get(0), made++);
-              }
-            });
+        .ifPresent(image -> {
+          if (made == 0) {
+            addLibrary(image);
+          }
+          for (int i = 0; i < JOBS_AT_ONCE && made < jobs; i++) {
+            make(image.snapshots().get(0), made++);
+          }
+        });
   }
 
   private static ImageId image(int number) {

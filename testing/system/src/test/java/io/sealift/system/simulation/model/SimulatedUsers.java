@@ -87,36 +87,33 @@ final class SimulatedUsers {
       case 13, 14 -> control(account, Command.Action.RETRY);
       case 15 ->
           job(account)
-              .ifPresent(
-                  job ->
-                      command(
-                          account,
-                          new Command.LimitJob(
-                              job, Optional.of(1L << 20), Optional.of(cluster.between(0, 9)))));
+              .ifPresent(job ->
+                  command(
+                      account,
+                      new Command.LimitJob(
+                          job, Optional.of(1L << 20), Optional.of(cluster.between(0, 9)))));
       case 16 ->
           image(account)
-              .ifPresent(
-                  image ->
-                      command(
-                          account,
-                          new DeleteImage(
-                              Optional.empty(),
-                              image.imageId().value(),
-                              simulation.pick(List.of(SnapshotRetention.values())))));
+              .ifPresent(image ->
+                  command(
+                      account,
+                      new DeleteImage(
+                          Optional.empty(),
+                          image.imageId().value(),
+                          simulation.pick(List.of(SnapshotRetention.values())))));
       case 17 ->
           snapshot(account)
               .ifPresent(s -> command(account, new DeleteSnapshot(s.snapshotId().value())));
       case 18 ->
           key(account)
-              .ifPresent(
-                  key ->
-                      command(
-                          account,
-                          new Command.ChangeKey(
-                              key.description().keyId().value(),
-                              simulation.pick(
-                                  List.of(KeyAction.DISABLE, KeyAction.ENABLE, KeyAction.ENABLE)),
-                              Optional.empty())));
+              .ifPresent(key ->
+                  command(
+                      account,
+                      new Command.ChangeKey(
+                          key.description().keyId().value(),
+                          simulation.pick(
+                              List.of(KeyAction.DISABLE, KeyAction.ENABLE, KeyAction.ENABLE)),
+                          Optional.empty())));
       default -> copy(account);
     }
   }
@@ -133,17 +130,16 @@ final class SimulatedUsers {
             .all(Snapshot.class, Snapshot.KIND)
             .filter(snapshot -> used.contains(snapshot.snapshotId()))
             .toList())
-        .ifPresent(
-            older -> {
-              if (!older.keyReference().isCustomerKey() || simulation.chance(20)) {
-                deleteImageOf(older);
-              } else {
-                command(
-                    older.account(),
-                    new Command.ChangeKey(
-                        older.keyReference().value(), KeyAction.DISABLE, Optional.empty()));
-              }
-            });
+        .ifPresent(older -> {
+          if (!older.keyReference().isCustomerKey() || simulation.chance(20)) {
+            deleteImageOf(older);
+          } else {
+            command(
+                older.account(),
+                new Command.ChangeKey(
+                    older.keyReference().value(), KeyAction.DISABLE, Optional.empty()));
+          }
+        });
   }
 
   private void deleteImageOf(Snapshot disk) {
@@ -151,10 +147,8 @@ final class SimulatedUsers {
         .model
         .all(Image.class, Image.KIND)
         .filter(image -> image.snapshots().contains(disk.snapshotId()))
-        .map(
-            image ->
-                new DeleteImage(
-                    Optional.empty(), image.imageId().value(), SnapshotRetention.DELETE))
+        .map(image ->
+            new DeleteImage(Optional.empty(), image.imageId().value(), SnapshotRetention.DELETE))
         .forEach(delete -> command(disk.account(), delete));
   }
 
@@ -264,14 +258,13 @@ final class SimulatedUsers {
 
   private void control(AccountId account, Command.Action action) {
     job(account)
-        .ifPresent(
-            job ->
-                command(
-                    account,
-                    new Command.ControlJob(
-                        job,
-                        simulation.chance(50) ? any(cluster.model.regions(job)) : Optional.empty(),
-                        action)));
+        .ifPresent(job ->
+            command(
+                account,
+                new Command.ControlJob(
+                    job,
+                    simulation.chance(50) ? any(cluster.model.regions(job)) : Optional.empty(),
+                    action)));
   }
 
   private <E> Optional<E> any(List<E> from) {

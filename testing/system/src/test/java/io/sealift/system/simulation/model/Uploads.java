@@ -39,15 +39,14 @@ final class Uploads {
             .toList();
     boolean isComplete =
         disks.stream()
-            .allMatch(
-                disk ->
-                    cluster
-                        .model
-                        .view
-                        .segments()
-                        .of(disk.snapshotId())
-                        .keySet()
-                        .containsAll(disk.dataSegments()));
+            .allMatch(disk ->
+                cluster
+                    .model
+                    .view
+                    .segments()
+                    .of(disk.snapshotId())
+                    .keySet()
+                    .containsAll(disk.dataSegments()));
     try {
       if (isComplete || cluster.simulation.chance(1)) {
         cluster.command(target.account(), new Command.CompleteImport(target.jobId(), disks));
@@ -58,7 +57,7 @@ final class Uploads {
                 TransferApi.UPLOAD_IMPORT.of(target.jobId()));
         var agent = new SiteCalls(cluster.roles.network(), cluster.user, offer.endpoint());
         for (var disk : offer.disks()) {
-          var unused = agent.upload(disk, cluster.model.disk(disk.snapshotId()));
+          var _ = agent.upload(disk, cluster.model.disk(disk.snapshotId()));
         }
       }
     } catch (IOException e) {

@@ -120,10 +120,8 @@ final class VersionModel {
         NameFacts changed = accepted.map(before::afterFreeing).orElse(before);
         if (command.filter(VersionModel::deletes).isEmpty()) {
           before.images().stream()
-              .filter(
-                  image ->
-                      image.status() == ImageStatus.AVAILABLE
-                          && state.image(image.imageId()).isEmpty())
+              .filter(image ->
+                  image.status() == ImageStatus.AVAILABLE && state.image(image.imageId()).isEmpty())
               .forEach(image -> checkRetention(state, image, now, changed, after));
         }
       }
@@ -205,10 +203,8 @@ final class VersionModel {
     List<RegionId> passed =
         FollowingHost.of(state, named.id().account(), named.id()).stream()
             .map(FollowingHost::report)
-            .filter(
-                report ->
-                    report.error().isEmpty()
-                        && report.version().equals(Optional.of(named.latest())))
+            .filter(report ->
+                report.error().isEmpty() && report.version().equals(Optional.of(named.latest())))
             .map(report -> report.region())
             .toList();
     return named.rule().orElseThrow().releaseAfterSeconds().isPresent()
@@ -327,22 +323,21 @@ final class VersionModel {
       VersionId version = image.version();
       view.snapshot(image.snapshots().get(0))
           .map(Snapshot::digest)
-          .ifPresent(
-              digest -> {
-                DiskDigest first = contents.putIfAbsent(version, digest);
-                require(
-                    first == null || first.equals(digest),
-                    "a number was given twice",
-                    image,
-                    NameFacts.of(view, version.nameId()));
-                require(
-                    first != null
-                        || knowsOfRestore
-                        || version.number() > highest.getOrDefault(version.nameId(), 0),
-                    "a number went down",
-                    image);
-                highest.merge(version.nameId(), version.number(), Math::max);
-              });
+          .ifPresent(digest -> {
+            DiskDigest first = contents.putIfAbsent(version, digest);
+            require(
+                first == null || first.equals(digest),
+                "a number was given twice",
+                image,
+                NameFacts.of(view, version.nameId()));
+            require(
+                first != null
+                    || knowsOfRestore
+                    || version.number() > highest.getOrDefault(version.nameId(), 0),
+                "a number went down",
+                image);
+            highest.merge(version.nameId(), version.number(), Math::max);
+          });
     }
   }
 
@@ -362,12 +357,11 @@ final class VersionModel {
       SiteFiles files = cluster.files(region);
       files.snapshots().stream()
           .filter(files::isCommitted)
-          .forEach(
-              id ->
-                  files
-                      .version(id)
-                      .filter(version -> names.contains(version.nameId()))
-                      .ifPresent(version -> stored.put(id, version)));
+          .forEach(id ->
+              files
+                  .version(id)
+                  .filter(version -> names.contains(version.nameId()))
+                  .ifPresent(version -> stored.put(id, version)));
     }
     return stored;
   }

@@ -41,7 +41,7 @@ class VersionSimulationTest {
         seed % 2 == 0 ? Optional.empty() : Optional.of(new Disaster(cluster));
     Supplier<List<String>> work =
         () -> disaster.map(Disaster::unfinished).orElseGet(cluster.model::unfinished);
-    VersionUsers unused = new VersionUsers(cluster);
+    var _ = new VersionUsers(cluster);
     if (seed % 17 == 0) {
       cluster.checkIncrementalState();
     }

@@ -250,34 +250,31 @@ final class VersionUsers {
 
     keys()
         .filter(key -> key.state() != KeyState.ENABLED)
-        .forEach(
-            key ->
-                cluster.command(
-                    key.owner().orElseThrow(),
-                    new Command.ChangeKey(
-                        key.keyId().value(), TaskMessage.KeyAction.ENABLE, Optional.empty())));
+        .forEach(key ->
+            cluster.command(
+                key.owner().orElseThrow(),
+                new Command.ChangeKey(
+                    key.keyId().value(), TaskMessage.KeyAction.ENABLE, Optional.empty())));
     // A paused copy waits for its user.
     cluster.model.openTargets().stream()
         .filter(target -> target.state() instanceof TargetState.Paused)
-        .forEach(
-            target ->
-                cluster.command(
-                    target.account(),
-                    new Command.ControlJob(
-                        target.jobId(), Optional.of(target.region()), Command.Action.CANCEL)));
+        .forEach(target ->
+            cluster.command(
+                target.account(),
+                new Command.ControlJob(
+                    target.jobId(), Optional.of(target.region()), Command.Action.CANCEL)));
     for (ImageNameId id : NAMES) {
       NameFacts named = NameFacts.of(view, id);
       named.images().stream()
           .filter(image -> !view.shares().withSubject(Share.Subject.of(image.imageId())).isEmpty())
-          .forEach(
-              image ->
-                  cluster.command(
-                      ACME,
-                      new CatalogCommand.ShareImage(
-                          image.region().value(),
-                          image.imageId().value(),
-                          List.of(),
-                          List.of("bold"))));
+          .forEach(image ->
+              cluster.command(
+                  ACME,
+                  new CatalogCommand.ShareImage(
+                      image.region().value(),
+                      image.imageId().value(),
+                      List.of(),
+                      List.of("bold"))));
       copies(named)
           .filter(copy -> is(copy, JobState.CANCELLED))
           .forEach(copy -> control(named, copy, Command.Action.RETRY));

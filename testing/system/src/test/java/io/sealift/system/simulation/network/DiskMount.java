@@ -59,7 +59,7 @@ final class DiskMount extends FileSystem {
 
   /** Gives a changed file the virtual time, unless it was deleted meanwhile. */
   void touch(Path path) {
-    boolean unused = MountedPath.realOf(path).toFile().setLastModified(owner().process().millis());
+    var _ = MountedPath.realOf(path).toFile().setLastModified(owner().process().millis());
   }
 
   void opened(FileChannel channel) {

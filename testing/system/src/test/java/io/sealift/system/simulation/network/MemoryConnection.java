@@ -89,13 +89,12 @@ final class MemoryConnection implements PullConnection, SealedChannel.ByteTransp
   void request(String method, String path, Map<String, String> headers, Optional<byte[]> body) {
     isAnswered = false;
     var exchange = new ServerExchange(this, method, path, ReleaseHeader.addedTo(headers), body);
-    up.send(
-        () -> {
-          unanswered.add(exchange);
-          if (unanswered.size() == 1) {
-            server.loop.execute(this::serveNext);
-          }
-        });
+    up.send(() -> {
+      unanswered.add(exchange);
+      if (unanswered.size() == 1) {
+        server.loop.execute(this::serveNext);
+      }
+    });
   }
 
   private void serveNext() {
@@ -254,12 +253,11 @@ final class MemoryConnection implements PullConnection, SealedChannel.ByteTransp
   @Override
   public void close() {
     if (!isClosed && isLinkUp()) {
-      server.loop.execute(
-          () -> {
-            isClosedAtServer = true;
-            serverEnd.closedByClient();
-            unanswered.forEach(ServerExchange::closedByClient);
-          });
+      server.loop.execute(() -> {
+        isClosedAtServer = true;
+        serverEnd.closedByClient();
+        unanswered.forEach(ServerExchange::closedByClient);
+      });
     }
     isClosed = true;
   }

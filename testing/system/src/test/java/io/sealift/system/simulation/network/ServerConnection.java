@@ -59,7 +59,7 @@ final class ServerConnection extends ConnectionBase implements HttpConnection {
     channel.config().setAllocator(new UnpooledByteBufAllocator(false, true));
     // The guard's deadlines use the real clock, so they must never pass.
     Duration never = Duration.ofDays(1);
-    boolean unused =
+    boolean _ =
         new ConnectionGuard(
                 new ConnectionGuard.Limits(1, never, never),
                 KnownClientAddresses.inMemory(),

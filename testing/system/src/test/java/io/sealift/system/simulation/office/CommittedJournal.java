@@ -41,14 +41,14 @@ final class CommittedJournal {
   }
 
   ClusterState state() {
-    var unused = readNewRecords();
+    var _ = readNewRecords();
     return state;
   }
 
   /** Appends a transaction, and shows its journal records to the observers. */
   @SuppressWarnings("checkstyle:IllegalCatch") // The engine would swallow a failed check.
   List<RecordMetadata> commit(List<ProducerRecord<String, byte[]>> records) {
-    var unused = readNewRecords();
+    var _ = readNewRecords();
     List<RecordMetadata> written = broker.commit(records);
     try {
       Map<String, Optional<Entity>> batch = readNewRecords();
@@ -65,14 +65,13 @@ final class CommittedJournal {
   void put(List<? extends Entity> entities) {
     var records =
         entities.stream()
-            .map(
-                entity ->
-                    new ProducerRecord<>(
-                        Topics.DEFAULT.journal(), entity.key(), JournalCodec.encode(entity)))
+            .map(entity ->
+                new ProducerRecord<>(
+                    Topics.DEFAULT.journal(), entity.key(), JournalCodec.encode(entity)))
             .toList();
     byte[] writer = JournalCodec.encode(fence.current());
     records.forEach(record -> record.headers().add(JournalCodec.GENERATION_HEADER, writer));
-    var unused = commit(records);
+    var _ = commit(records);
   }
 
   private Map<String, Optional<Entity>> readNewRecords() {

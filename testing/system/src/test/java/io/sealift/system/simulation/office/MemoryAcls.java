@@ -64,13 +64,12 @@ public record MemoryAcls(MemoryBroker broker, SimulatedProcess process)
     requireReachable();
     List<String> topics =
         gone.stream()
-            .flatMap(
-                id ->
-                    Stream.of(
-                        Topics.DEFAULT.copyTasks(id),
-                        Topics.DEFAULT.views(id),
-                        Topics.DEFAULT.reports(id),
-                        Topics.DEFAULT.agents(id)))
+            .flatMap(id ->
+                Stream.of(
+                    Topics.DEFAULT.copyTasks(id),
+                    Topics.DEFAULT.views(id),
+                    Topics.DEFAULT.reports(id),
+                    Topics.DEFAULT.agents(id)))
             .filter(topic -> broker.end(topic) > 0)
             .toList();
     topics.forEach(broker::recreate);

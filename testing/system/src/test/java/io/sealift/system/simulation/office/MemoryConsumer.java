@@ -128,7 +128,7 @@ final class MemoryConsumer extends MockConsumer<String, byte[]> {
     // Completing the future is much cheaper than a TimeoutException.
     kafka.simulation.after(EMPTY_POLL, () -> awaited.complete(false));
     try {
-      var unused = process.get(awaited, EMPTY_POLL);
+      var _ = process.get(awaited, EMPTY_POLL);
     } catch (InterruptedException e) {
       throw new InterruptException(e);
     } catch (ExecutionException | TimeoutException e) {

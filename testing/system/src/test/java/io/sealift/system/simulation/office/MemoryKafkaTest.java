@@ -28,7 +28,7 @@ final class MemoryKafkaTest extends JobJournalContract {
   protected Journal open() {
     SimulatedProcess process = simulation.start(broker.machine(), "coordinator");
     var follower = new JournalFollower(new ClusterStateReplica(), entity -> {});
-    var unused = broker.clients(process).read(Topics.DEFAULT.journal(), follower);
+    var _ = broker.clients(process).read(Topics.DEFAULT.journal(), follower);
     try {
       return new KafkaJournal(
           kafka.clients(process, process::kill),

@@ -86,7 +86,7 @@ final class MemoryProducer extends MockProducer<String, byte[]> {
     // The order of the caller's map differs from one JVM to the next.
     for (TopicPartition input :
         offsets.keySet().stream().sorted(Comparator.comparing(TopicPartition::topic)).toList()) {
-      var unused =
+      var _ =
           send(
               MemoryKafka.offsetRecord(input, Objects.requireNonNull(offsets.get(input)).offset()));
     }

@@ -49,21 +49,20 @@ public final class SimulatedCoordinator {
     failure = Optional.empty();
     process
         .worker("main")
-        .execute(
-            () -> {
-              try {
-                started = Coordinator.start(office.settings(name), own, Map::of);
-              } catch (IOException | TimeoutException e) {
-                if (process.isAlive()) {
-                  failure = Optional.of(e.toString());
-                  if (kafka.broker.isReachableFrom(process)) {
-                    kill();
-                  } else {
-                    crash();
-                  }
-                }
+        .execute(() -> {
+          try {
+            started = Coordinator.start(office.settings(name), own, Map::of);
+          } catch (IOException | TimeoutException e) {
+            if (process.isAlive()) {
+              failure = Optional.of(e.toString());
+              if (kafka.broker.isReachableFrom(process)) {
+                kill();
+              } else {
+                crash();
               }
-            });
+            }
+          }
+        });
   }
 
   /** Kills the process, and starts it again some seconds later, as systemd does. */
@@ -96,11 +95,10 @@ public final class SimulatedCoordinator {
       process.pause(false);
       process
           .worker("shutdown")
-          .execute(
-              () -> {
-                running.close();
-                process.kill();
-              });
+          .execute(() -> {
+            running.close();
+            process.kill();
+          });
       if (!kafka.simulation.runUntil(() -> !process.isAlive(), Duration.ofMinutes(1))) {
         throw new AssertionError(name + " does not stop");
       }

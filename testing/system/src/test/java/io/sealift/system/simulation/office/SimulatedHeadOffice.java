@@ -179,7 +179,7 @@ public final class SimulatedHeadOffice {
 
   /** Writes entities that no command can create, and lets the engine be claimed again. */
   public void put(List<? extends Entity> entities) {
-    int unused = kafka.fence();
+    var _ = kafka.fence();
     kafka.rebalance();
     kafka.journal.put(entities);
   }
@@ -187,9 +187,8 @@ public final class SimulatedHeadOffice {
   /** For an observer: the state in the memory of the engine that commits the batch. */
   public Optional<ClusterState> committingState() {
     return coordinators.stream()
-        .filter(
-            one ->
-                one.isRunning() && simulation.currentProcess().equals(Optional.of(one.process())))
+        .filter(one ->
+            one.isRunning() && simulation.currentProcess().equals(Optional.of(one.process())))
         .map(SimulatedCoordinator::engineState)
         .findFirst();
   }
@@ -211,25 +210,24 @@ public final class SimulatedHeadOffice {
       return;
     }
     ClockReading.of(state())
-        .ifPresent(
-            last -> {
-              String owner =
-                  state().find(EngineClaim.class, EngineClaim.KEY).orElseThrow().coordinatorId();
-              Instant now =
-                  coordinators.stream()
-                      .filter(one -> one.isRunning() && one.process().toString().equals(owner))
-                      .map(SimulatedCoordinator::process)
-                      .findFirst()
-                      .orElse(operator)
-                      .instant();
-              Duration passed = Duration.between(last.wallClock(), now);
-              put(
-                  List.of(
-                      ClockReading.next(
-                          state(),
-                          last.engineTime().plus(Collections.max(List.of(passed, time))),
-                          now)));
-            });
+        .ifPresent(last -> {
+          String owner =
+              state().find(EngineClaim.class, EngineClaim.KEY).orElseThrow().coordinatorId();
+          Instant now =
+              coordinators.stream()
+                  .filter(one -> one.isRunning() && one.process().toString().equals(owner))
+                  .map(SimulatedCoordinator::process)
+                  .findFirst()
+                  .orElse(operator)
+                  .instant();
+          Duration passed = Duration.between(last.wallClock(), now);
+          put(
+              List.of(
+                  ClockReading.next(
+                      state(),
+                      last.engineTime().plus(Collections.max(List.of(passed, time))),
+                      now)));
+        });
   }
 
   /**
@@ -281,16 +279,15 @@ public final class SimulatedHeadOffice {
   /** Sends a command to the engine without the checks of the API. */
   public CompletableFuture<CommandOutcome> send(AccountId account, Command command) {
     return serving(operator)
-        .map(
-            one ->
-                operator.orTimeout(
-                    one.calls()
-                        .api()
-                        .services()
-                        .commands()
-                        .send(account, new TraceParentFactory().newTrace(), command)
-                        .toCompletableFuture(),
-                    ANSWER_TIMEOUT))
+        .map(one ->
+            operator.orTimeout(
+                one.calls()
+                    .api()
+                    .services()
+                    .commands()
+                    .send(account, new TraceParentFactory().newTrace(), command)
+                    .toCompletableFuture(),
+                ANSWER_TIMEOUT))
         .orElseGet(() -> CompletableFuture.failedFuture(noCoordinator()));
   }
 

@@ -57,12 +57,11 @@ final class JoinedMachines {
     this.secrets = secrets;
     cluster
         .broker()
-        .observe(
-            record -> {
-              if (record.topic().equals(MemoryAcls.TOPIC)) {
-                updateKafkaAccess();
-              }
-            });
+        .observe(record -> {
+          if (record.topic().equals(MemoryAcls.TOPIC)) {
+            updateKafkaAccess();
+          }
+        });
   }
 
   Optional<AccessKey> login(RegionId region) {
@@ -166,11 +165,9 @@ final class JoinedMachines {
 
   void updateKafkaAccess() {
     List<String> admitted = MemoryAcls.admitted(cluster.broker());
-    joined.forEach(
-        (region, machine) ->
-            cluster
-                .broker()
-                .setRefused(
-                    cluster.site(region).machine(), !admitted.contains(machine.principal())));
+    joined.forEach((region, machine) ->
+        cluster
+            .broker()
+            .setRefused(cluster.site(region).machine(), !admitted.contains(machine.principal())));
   }
 }

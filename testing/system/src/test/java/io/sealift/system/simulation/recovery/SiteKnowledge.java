@@ -122,10 +122,9 @@ public final class SiteKnowledge {
                   "it stores " + image.version(),
                   later ->
                       withDigest(later, digest)
-                          .anyMatch(
-                              found ->
-                                  found.region().equals(region)
-                                      && found.status() == ImageStatus.AVAILABLE)));
+                          .anyMatch(found ->
+                              found.region().equals(region)
+                                  && found.status() == ImageStatus.AVAILABLE)));
         }
       }
     }
@@ -150,9 +149,8 @@ public final class SiteKnowledge {
           later ->
               image
                   .build()
-                  .flatMap(
-                      build ->
-                          ImageNameRecord.of(later, version.nameId()).withdrawnAs(build).findAny())
+                  .flatMap(build ->
+                      ImageNameRecord.of(later, version.nameId()).withdrawnAs(build).findAny())
                   .isPresent();
       if (siteImage.state().is(VersionJson.VersionState.WITHDRAWN) && isWithdrawn.test(state)) {
         missing.add(new Fact(region, version + " is withdrawn", isWithdrawn));
@@ -263,10 +261,8 @@ public final class SiteKnowledge {
   /** Describes the facts that the journal has not shown since it went back. */
   public List<String> missing() {
     return missing.stream()
-        .map(
-            fact ->
-                "the head office has forgotten what %s knew: %s"
-                    .formatted(fact.witness(), fact.text()))
+        .map(fact ->
+            "the head office has forgotten what %s knew: %s".formatted(fact.witness(), fact.text()))
         .toList();
   }
 

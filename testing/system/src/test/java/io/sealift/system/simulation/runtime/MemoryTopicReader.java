@@ -110,7 +110,7 @@ final class MemoryTopicReader implements TopicSubscription {
   @Override
   public void awaitCaughtUp(Duration timeout) throws InterruptedException, TimeoutException {
     try {
-      var unused = process.get(caughtUp, timeout);
+      var _ = process.get(caughtUp, timeout);
     } catch (ExecutionException e) {
       throw new IllegalStateException("the reader has stopped", e);
     }

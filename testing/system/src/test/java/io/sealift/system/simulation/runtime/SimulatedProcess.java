@@ -131,7 +131,7 @@ public final class SimulatedProcess implements RoleRuntime {
   @Override
   public <T> T get(CompletableFuture<T> result, Duration timeout)
       throws InterruptedException, ExecutionException, TimeoutException {
-    boolean unused = awaitDone(result, timeout);
+    var _ = awaitDone(result, timeout);
     return result.get(0, TimeUnit.NANOSECONDS);
   }
 
@@ -140,7 +140,7 @@ public final class SimulatedProcess implements RoleRuntime {
       throws InterruptedException {
     if (!event.isDone()) {
       Simulation.Wait wait = simulation.new Wait(null);
-      var unused = event.whenComplete((value, problem) -> wait.end());
+      var _ = event.whenComplete((value, problem) -> wait.end());
       block(wait, timeout);
     }
     return event.isDone();

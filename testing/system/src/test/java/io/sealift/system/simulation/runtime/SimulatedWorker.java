@@ -35,11 +35,10 @@ final class SimulatedWorker implements Worker {
     later(
         delay,
         () -> {
-          queue.add(
-              () -> {
-                work.run();
-                schedule(interval, interval, work);
-              });
+          queue.add(() -> {
+            work.run();
+            schedule(interval, interval, work);
+          });
           drain();
         });
   }

@@ -279,7 +279,7 @@ public final class Simulation implements AutoCloseable {
     nanos = event.atNanos();
     handled++;
     event.action().run();
-    boolean unused = Thread.interrupted(); // The next event belongs to another simulated thread.
+    var _ = Thread.interrupted(); // The next event belongs to another simulated thread.
     Wait next = resumed;
     resumed = null;
     return next;

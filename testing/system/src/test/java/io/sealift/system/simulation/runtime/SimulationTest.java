@@ -59,15 +59,14 @@ class SimulationTest {
   void aWaitReleasesItsMonitor() {
     process
         .worker("waits")
-        .execute(
-            () -> {
-              synchronized (seen) {
-                while (seen.isEmpty()) {
-                  process.waitOn(seen, HOUR);
-                }
-                seen.add("woken");
-              }
-            });
+        .execute(() -> {
+          synchronized (seen) {
+            while (seen.isEmpty()) {
+              process.waitOn(seen, HOUR);
+            }
+            seen.add("woken");
+          }
+        });
     simulation.run(SECOND);
     synchronized (seen) {
       seen.add("set");
@@ -81,15 +80,14 @@ class SimulationTest {
   void aKilledProcessDoesNoMoreWork() {
     process
         .worker("sleeps")
-        .execute(
-            () -> {
-              try {
-                process.sleep(HOUR);
-                seen.add("worked");
-              } finally {
-                seen.add("unwound");
-              }
-            });
+        .execute(() -> {
+          try {
+            process.sleep(HOUR);
+            seen.add("worked");
+          } finally {
+            seen.add("unwound");
+          }
+        });
     simulation.run(SECOND);
     process.kill();
     simulation.run(HOUR);
@@ -139,14 +137,13 @@ class SimulationTest {
       SimulatedProcess agent = simulation.start(machine, "agent-" + site);
       agent
           .worker("retries")
-          .execute(
-              () -> {
-                RetryLoop retries = new RetryLoop(agent, Backoff.CONNECTION);
-                for (int tries = 0; tries < 30; tries++) {
-                  retries.pause();
-                }
-                seconds.add(agent.instant().getEpochSecond());
-              });
+          .execute(() -> {
+            RetryLoop retries = new RetryLoop(agent, Backoff.CONNECTION);
+            for (int tries = 0; tries < 30; tries++) {
+              retries.pause();
+            }
+            seconds.add(agent.instant().getEpochSecond());
+          });
     }
     simulation.run(HOUR);
 

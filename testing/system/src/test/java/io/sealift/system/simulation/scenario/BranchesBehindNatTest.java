@@ -55,11 +55,10 @@ class BranchesBehindNatTest extends JoinedClusterScenario {
 
   private long sentByBranches() {
     return operator.branches().stream()
-        .flatMapToLong(
-            from ->
-                cluster.sites().stream()
-                    .filter(to -> !to.equals(from))
-                    .mapToLong(to -> cluster.network().bytes(from.machine(), to.machine())))
+        .flatMapToLong(from ->
+            cluster.sites().stream()
+                .filter(to -> !to.equals(from))
+                .mapToLong(to -> cluster.network().bytes(from.machine(), to.machine())))
         .sum();
   }
 

@@ -102,9 +102,8 @@ abstract class JoinedClusterScenario {
 
   List<Image> availableAt(SimulatedSite site) {
     return office.state().all(Image.class, Image.KIND).stream()
-        .filter(
-            image ->
-                image.region().equals(site.region()) && image.status() == ImageStatus.AVAILABLE)
+        .filter(image ->
+            image.region().equals(site.region()) && image.status() == ImageStatus.AVAILABLE)
         .toList();
   }
 

@@ -26,11 +26,10 @@ class MachineRecoveryTest extends JoinedClusterScenario {
     cluster.run(Duration.ofSeconds(20));
 
     assertThat(office.call(RegionApi.LIST_AGENTS).agents()).anyMatch(agent -> !agent.alive());
-    assertThatThrownBy(
-            () ->
-                office.call(
-                    RegionApi.REPLACE_MACHINE.of("shop"),
-                    new RegionApi.Replacement(Optional.of(true), Optional.empty())))
+    assertThatThrownBy(() ->
+            office.call(
+                RegionApi.REPLACE_MACHINE.of("shop"),
+                new RegionApi.Replacement(Optional.of(true), Optional.empty())))
         .hasMessageContaining("has a running agent");
   }
 

@@ -42,15 +42,14 @@ class PatchOutagesTest extends CopyScenario {
     long before = bytes(north, south);
     cluster
         .network()
-        .observe(
-            pull -> {
-              if (--requestsUntilOutage == 0) {
-                cluster
-                    .simulation()
-                    .start(north.machine(), "outage")
-                    .start("begin", () -> set(outage, true));
-              }
-            });
+        .observe(pull -> {
+          if (--requestsUntilOutage == 0) {
+            cluster
+                .simulation()
+                .start(north.machine(), "outage")
+                .start("begin", () -> set(outage, true));
+          }
+        });
 
     for (int version = 0; version < VERSIONS; version++) {
       disk = nextVersion(disk);

@@ -26,11 +26,10 @@ class ReleaseSeriesTest extends JoinedClusterScenario {
             0,
             "add",
             List.of(new VersionApi.RuleTarget("shop", Optional.of(createKey(shop()).value())))));
-    office.observe(
-        batch ->
-            assertThat(cluster.sites())
-                .as("the sites have the latest version")
-                .allMatch(site -> availableAt(site, latest()).isPresent()));
+    office.observe(batch ->
+        assertThat(cluster.sites())
+            .as("the sites have the latest version")
+            .allMatch(site -> availableAt(site, latest()).isPresent()));
 
     for (int version = 2; version <= 10; version++) {
       importBuild(version);

@@ -58,10 +58,9 @@ class SlowCopiesTest extends CopyScenario {
     }
     assertThat(reports)
         .hasSizeLessThanOrEqualTo(12)
-        .filteredOn(
-            report ->
-                report instanceof ReportMessage.AttemptsRunning running
-                    && running.attempts().size() == 3)
+        .filteredOn(report ->
+            report instanceof ReportMessage.AttemptsRunning running
+                && running.attempts().size() == 3)
         .hasSizeBetween(9, 11);
   }
 }

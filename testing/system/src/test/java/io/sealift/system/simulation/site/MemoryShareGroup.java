@@ -117,7 +117,7 @@ final class MemoryShareGroup {
       Optional<ConsumerRecord<String, byte[]>> task =
           broker.isReachableFrom(process) ? acquire() : Optional.empty();
       if (task.isEmpty()) {
-        boolean unused = process.awaitDone(nextChange(), FETCH);
+        var _ = process.awaitDone(nextChange(), FETCH);
         return List.of();
       }
       process.sleep(broker.nextDelay());
@@ -135,18 +135,17 @@ final class MemoryShareGroup {
 
     @Override
     public void commit() {
-      unsent.forEach(
-          (at, outcome) -> {
-            OpenTask task = open.get(at);
-            if (task == null || !arrives()) {
-              return;
-            }
-            if (outcome == AcknowledgeType.RELEASE) {
-              task.lockedUntilNanos = 0;
-            } else {
-              open.remove(at);
-            }
-          });
+      unsent.forEach((at, outcome) -> {
+        OpenTask task = open.get(at);
+        if (task == null || !arrives()) {
+          return;
+        }
+        if (outcome == AcknowledgeType.RELEASE) {
+          task.lockedUntilNanos = 0;
+        } else {
+          open.remove(at);
+        }
+      });
       unsent.clear();
     }
 

@@ -87,7 +87,7 @@ public final class SimulatedAgent {
               line -> status = line,
               line -> status = line);
       started = Optional.of(agent);
-      var unused =
+      var _ =
           agent
               .failure()
               .thenAcceptAsync(
@@ -122,12 +122,11 @@ public final class SimulatedAgent {
       isStopping = true;
       SimulatedProcess own = process();
       own.worker("stop")
-          .execute(
-              () -> {
-                agent.close();
-                own.requireAlive();
-                exit("has stopped");
-              });
+          .execute(() -> {
+            agent.close();
+            own.requireAlive();
+            exit("has stopped");
+          });
     }
   }
 

@@ -258,7 +258,7 @@ public final class SimulatedSite {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    var unused = install(machine);
+    var _ = install(machine);
   }
 
   /** Whether any agent runs. */

@@ -61,24 +61,23 @@ final class Builds implements Feature {
     simulation.note("import build " + build);
     process
         .worker("import")
-        .execute(
-            () -> {
-              try {
-                JobJson accepted = images.importDisk(World.IMAGE, site.region(), disks.get(build));
-                requireBuild(
-                    world
-                        .state()
-                        .job(accepted.jobId())
-                        .flatMap(CopyJob::imageVersion)
-                        .orElseThrow()
-                        .number(),
-                    disks.get(build));
-              } catch (IOException e) {
-                simulation.note("the import fails: " + e.getMessage());
-              }
-              process.kill();
-            });
-    var unused =
+        .execute(() -> {
+          try {
+            JobJson accepted = images.importDisk(World.IMAGE, site.region(), disks.get(build));
+            requireBuild(
+                world
+                    .state()
+                    .job(accepted.jobId())
+                    .flatMap(CopyJob::imageVersion)
+                    .orElseThrow()
+                    .number(),
+                disks.get(build));
+          } catch (IOException e) {
+            simulation.note("the import fails: " + e.getMessage());
+          }
+          process.kill();
+        });
+    var _ =
         simulation.runUntil(
             () -> !isImporting() && !isCommitting(),
             simulation.between(Duration.ZERO, Duration.ofSeconds(5)));
@@ -101,7 +100,7 @@ final class Builds implements Feature {
     random.nextBytes(disk);
     if (!disks.isEmpty()) {
       byte[] page = Arrays.copyOf(disk, PAGE);
-      disk = disks.get(disks.size() - 1).clone();
+      disk = disks.getLast().clone();
       System.arraycopy(
           disk, random.nextInt(PAGES) * PAGE, disk, random.nextInt(PAGES) * PAGE, PAGE);
       System.arraycopy(page, 0, disk, random.nextInt(PAGES) * PAGE, PAGE);
@@ -178,7 +177,7 @@ final class Builds implements Feature {
             .filter(row -> !row.stored().isEmpty())
             .isEmpty();
     if (isMissing && !versions.isHeld()) {
-      var unused = publish();
+      var _ = publish();
     }
   }
 

@@ -71,7 +71,7 @@ final class Faults implements Feature {
     SimulatedSite site = world.anyBranch();
     Consumer<Boolean> fault = simulation.chance(50) ? site.machine()::cutOff : site.disk()::setFull;
     fault.accept(true);
-    var unused =
+    var _ =
         world.fault(
             site + (site.machine().isCutOff() ? " stays cut off" : " stays full"),
             actions,
@@ -125,7 +125,7 @@ final class Faults implements Feature {
   /** Cuts a branch off, and lets days pass. Returns false if the head office did not notice. */
   boolean longAbsence() {
     SimulatedSite site = world.anyBranch();
-    var unused = cutOff(site.machine());
+    var _ = cutOff(site.machine());
     return simulation.runUntil(
             () -> RegionAbsence.of(world.state(), site.region()).isPresent(), Duration.ofMinutes(5))
         && skip(Duration.ofDays(1), Duration.ofDays(4));

@@ -86,44 +86,42 @@ final class Hosts implements Feature {
   @Override
   public void check() {
     VersionList versions = VersionList.of(world.state());
-    histories.forEach(
-        (host, history) -> {
-          List<Integer> offer = versions.offeredIn(host.region());
-          history.offered.addAll(offer);
-          history.lastOffer.stream()
-              .filter(number -> !offer.contains(number))
-              .forEach(history.takenBack::add);
-          versions
+    histories.forEach((host, history) -> {
+      List<Integer> offer = versions.offeredIn(host.region());
+      history.offered.addAll(offer);
+      history.lastOffer.stream()
+          .filter(number -> !offer.contains(number))
+          .forEach(history.takenBack::add);
+      versions
+          .newestFirst()
+          .filter(row -> row.status() == Status.WITHDRAWN || row.status() == Status.SKIPPED)
+          .forEach(row -> history.takenBack.add(row.number()));
+      // A restore can turn a release into a version that awaits approval. The rollback of a
+      // later version then also takes it from the hosts outside the pilots.
+      versions
+          .waiting()
+          .filter(row -> row.status() == Status.READY && !offer.contains(row.number()))
+          .filter(row ->
+              versions.rows().tailMap(row.number()).values().stream()
+                  .anyMatch(later -> later.status() == Status.WITHDRAWN))
+          .forEach(row -> history.takenBack.add(row.number()));
+      if (wasRestored
+          && versions.row(history.current).isEmpty()
+          && versions.latest() > history.current) {
+        // Retention may delete a version after a restore has forgotten its release.
+        history.takenBack.add(history.current);
+      }
+      if (wasRestored
+          && versions
               .newestFirst()
-              .filter(row -> row.status() == Status.WITHDRAWN || row.status() == Status.SKIPPED)
-              .forEach(row -> history.takenBack.add(row.number()));
-          // A restore can turn a release into a version that awaits approval. The rollback of a
-          // later version then also takes it from the hosts outside the pilots.
-          versions
-              .waiting()
-              .filter(row -> row.status() == Status.READY && !offer.contains(row.number()))
-              .filter(
-                  row ->
-                      versions.rows().tailMap(row.number()).values().stream()
-                          .anyMatch(later -> later.status() == Status.WITHDRAWN))
-              .forEach(row -> history.takenBack.add(row.number()));
-          if (wasRestored
-              && versions.row(history.current).isEmpty()
-              && versions.latest() > history.current) {
-            // Retention may delete a version after a restore has forgotten its release.
-            history.takenBack.add(history.current);
-          }
-          if (wasRestored
-              && versions
-                  .newestFirst()
-                  .filter(row -> row.status() == Status.WITHDRAWN)
-                  .flatMap(row -> digestsOf(row.number()))
-                  .anyMatch(digest -> history.currentDigest.equals(Optional.of(digest)))) {
-            // If an import has taken its number, a version comes back withdrawn under a new one.
-            history.takenBack.add(history.current);
-          }
-          history.lastOffer = offer;
-        });
+              .filter(row -> row.status() == Status.WITHDRAWN)
+              .flatMap(row -> digestsOf(row.number()))
+              .anyMatch(digest -> history.currentDigest.equals(Optional.of(digest)))) {
+        // If an import has taken its number, a version comes back withdrawn under a new one.
+        history.takenBack.add(history.current);
+      }
+      history.lastOffer = offer;
+    });
   }
 
   private Stream<ImageDigest> digestsOf(int version) {
@@ -134,7 +132,7 @@ final class Hosts implements Feature {
 
   private void checkTemplate(SimulatedHost host, History history, int version, byte[] disk) {
     if (wasRestored) {
-      var unused = builds.identify(disk);
+      var _ = builds.identify(disk);
     } else {
       builds.requireBuild(version, disk);
     }
@@ -169,50 +167,46 @@ final class Hosts implements Feature {
 
   @Override
   public void siteWasReplaced(RegionId region) {
-    histories.forEach(
-        (host, history) -> {
-          // The hypervisor may be another machine than the agent's, and then keeps its templates.
-          if (host.region().equals(region) && world.simulation().chance(50)) {
-            host.wipe();
-            history.current = 0;
-            host.start();
-          }
-        });
+    histories.forEach((host, history) -> {
+      // The hypervisor may be another machine than the agent's, and then keeps its templates.
+      if (host.region().equals(region) && world.simulation().chance(50)) {
+        host.wipe();
+        history.current = 0;
+        host.start();
+      }
+    });
   }
 
   @Override
   public void heal() {
-    histories.forEach(
-        (host, history) -> {
-          // Without a restore, an honest site never gives a reason for this remedy.
-          if (wasRestored && host.refusesOlder()) {
-            world.simulation().note("follow --accept-older on " + host);
-            history.takenBack.add(history.current);
-            host.passNow(true);
-          }
-          host.fireTimer();
-        });
+    histories.forEach((host, history) -> {
+      // Without a restore, an honest site never gives a reason for this remedy.
+      if (wasRestored && host.refusesOlder()) {
+        world.simulation().note("follow --accept-older on " + host);
+        history.takenBack.add(history.current);
+        host.passNow(true);
+      }
+      host.fireTimer();
+    });
   }
 
   @Override
   public List<String> unfinished() {
     int latest = VersionList.of(world.state()).latest();
     return world.hosts().stream()
-        .filter(
-            host ->
-                !host.version().equals(Optional.of(latest))
-                    || host.error().isPresent()
-                    || host.platform().list().size() > SimulatedHost.KEEP
-                    || !host.platform().list().stream()
-                        .allMatch(VmTemplatePlatform.Template::isComplete))
-        .map(
-            host ->
-                "%s has version %s and %d templates; %s"
-                    .formatted(
-                        host,
-                        host.version().orElse(0),
-                        host.platform().list().size(),
-                        host.error().orElse("no error")))
+        .filter(host ->
+            !host.version().equals(Optional.of(latest))
+                || host.error().isPresent()
+                || host.platform().list().size() > SimulatedHost.KEEP
+                || !host.platform().list().stream()
+                    .allMatch(VmTemplatePlatform.Template::isComplete))
+        .map(host ->
+            "%s has version %s and %d templates; %s"
+                .formatted(
+                    host,
+                    host.version().orElse(0),
+                    host.platform().list().size(),
+                    host.error().orElse("no error")))
         .toList();
   }
 
@@ -220,9 +214,8 @@ final class Hosts implements Feature {
   public void checkAtEnd() {
     world
         .hosts()
-        .forEach(
-            host ->
-                builds.requireBuild(
-                    host.version().orElseThrow(), host.platform().currentDisk().orElseThrow()));
+        .forEach(host ->
+            builds.requireBuild(
+                host.version().orElseThrow(), host.platform().currentDisk().orElseThrow()));
   }
 }

@@ -82,14 +82,14 @@ final class Jobs implements Feature {
           && target.state() instanceof TargetState.Creating
           && abandoned.contains(target.id())) {
         // Skipped time restarts the engine, and so the day after which an import ends by itself.
-        var unused = control("cancel", JobApi.CANCEL_JOB, target);
+        var _ = control("cancel", JobApi.CANCEL_JOB, target);
       } else if (target.imported()) {
         abandoned.add(target.id());
       } else if (target.state() instanceof TargetState.Paused) {
-        var unused = control("resume", JobApi.RESUME_JOB, target);
+        var _ = control("resume", JobApi.RESUME_JOB, target);
       } else if (target.state() instanceof TargetState.Cancelled
           && Version.isCopiedByRule(world.state(), target.id())) {
-        var unused = control("retry", JobApi.RETRY_JOB, target);
+        var _ = control("retry", JobApi.RETRY_JOB, target);
       }
     }
   }

@@ -84,7 +84,7 @@ final class Keys implements Feature {
   @Override
   public void heal() throws InterruptedException {
     for (KeyId key : keys(KeyState.DISABLED)) {
-      var unused = change(key, "enable", KeyApi.ENABLE_KEY);
+      var _ = change(key, "enable", KeyApi.ENABLE_KEY);
     }
     // A key is lost if its machine died before the next backup. Status then asks for a new one.
     for (var target :
@@ -94,7 +94,7 @@ final class Keys implements Feature {
           && Restore.of(world.state()).isEmpty()
           && !keys(KeyState.ENABLED).contains(new KeyId(key))
           && !keys(KeyState.DISABLED).contains(new KeyId(key))) {
-        var unused = useNewKey(target.region().value());
+        var _ = useNewKey(target.region().value());
       }
     }
   }

@@ -147,7 +147,7 @@ final class MixedWorkload {
       if (simulation.chance(30)) {
         site.useVault();
       }
-      var unused = world.operator().addRegion(site);
+      var _ = world.operator().addRegion(site);
       hosts.add("pve-" + number, site.region());
     }
     if (simulation.chance(30)) {

@@ -65,17 +65,16 @@ final class Problems implements Feature {
     check();
     return Stream.concat(
             world.cluster().office().problems().stream()
-                .map(
-                    problem ->
-                        "%s: %s. %s"
-                            .formatted(
-                                problem.code(),
-                                problem.message(),
-                                problem
-                                    .remedy()
-                                    .map(remedy -> remedy.appendTo(problem.detail().orElse("")))
-                                    .or(problem::detail)
-                                    .orElse(""))),
+                .map(problem ->
+                    "%s: %s. %s"
+                        .formatted(
+                            problem.code(),
+                            problem.message(),
+                            problem
+                                .remedy()
+                                .map(remedy -> remedy.appendTo(problem.detail().orElse("")))
+                                .or(problem::detail)
+                                .orElse(""))),
             announced.stream().map(problem -> "no end was notified of " + problem))
         .toList();
   }

@@ -108,11 +108,10 @@ final class Releases implements Feature {
             state ->
                 VersionList.of(state)
                     .rule()
-                    .filter(
-                        rule ->
-                            rule.manual() == isManual
-                                && rule.keep().orElse(0) == keep
-                                && rule.graceSeconds() == grace)
+                    .filter(rule ->
+                        rule.manual() == isManual
+                            && rule.keep().orElse(0) == keep
+                            && rule.graceSeconds() == grace)
                     .isPresent());
     return requests.send(request, VersionApi.REPLICATE_NAME, ruleChange(options)).isPresent();
   }
@@ -201,12 +200,12 @@ final class Releases implements Feature {
   @Override
   public void heal() throws InterruptedException {
     if (versions().rule().isEmpty()) {
-      var unused = changeRule();
+      var _ = changeRule();
     } else if (versions()
         .rule()
         .filter(rule -> rule.manual() && rule.releaseAfterSeconds().isEmpty())
         .isPresent()) {
-      var unused =
+      var _ =
           release(
               versions().waiting().filter(row -> row.status() == Status.READY).findFirst(), false);
     }
@@ -228,12 +227,8 @@ final class Releases implements Feature {
         .filter(row -> !row.usable().containsAll(world.state().regions()))
         .forEach(row -> open.add("not in all regions: " + row));
     versions.rows().headMap(versions.latest()).values().stream()
-        .filter(
-            row ->
-                keep.isPresent()
-                    && !kept.contains(row)
-                    && !row.isPinned()
-                    && !row.stored().isEmpty())
+        .filter(row ->
+            keep.isPresent() && !kept.contains(row) && !row.isPinned() && !row.stored().isEmpty())
         .forEach(row -> open.add("not deleted: " + row));
     return open;
   }

@@ -239,12 +239,10 @@ final class VersionInvariants implements Feature {
         .released()
         .map(Row::number)
         .filter(number -> number > after.latest() && !withdrawn.contains(number))
-        .forEach(
-            number ->
-                require(
-                    either(
-                        list -> list.row(number).filter(row -> row.usable().isEmpty()).isPresent()),
-                    "a rollback goes to the newest earlier release that any region can use"));
+        .forEach(number ->
+            require(
+                either(list -> list.row(number).filter(row -> row.usable().isEmpty()).isPresent()),
+                "a rollback goes to the newest earlier release that any region can use"));
     if (world.state().regions().stream()
         .anyMatch(region -> after.requires(region) && !after.isUsable(after.latest(), region))) {
       world.happened("a rollback goes to a version that a site lacks");

@@ -70,11 +70,10 @@ final class WeeklyReleases {
   private void liveWeek(int week, int lastWeek) throws IOException, InterruptedException {
     List<SimulatedSite> present =
         shops.keySet().stream().filter(shop -> awayUntil.getOrDefault(shop, 0) <= week).toList();
-    present.forEach(
-        shop -> {
-          shop.machine().cutOff(false);
-          shop.start();
-        });
+    present.forEach(shop -> {
+      shop.machine().cutOff(false);
+      shop.start();
+    });
     List<Long> before = present.stream().map(this::receivedBytes).toList();
     publish(week);
     cluster.await(

@@ -96,14 +96,13 @@ public final class World {
 
   private void endFaultsUpTo(int last) {
     new LinkedHashMap<>(faults)
-        .forEach(
-            (what, fault) -> {
-              if (fault.lastStep() <= last) {
-                faults.remove(what);
-                simulation().note("ends: " + what);
-                fault.undo().run();
-              }
-            });
+        .forEach((what, fault) -> {
+          if (fault.lastStep() <= last) {
+            faults.remove(what);
+            simulation().note("ends: " + what);
+            fault.undo().run();
+          }
+        });
   }
 
   /** Call this before the head office goes back to an older state. */
