@@ -31,7 +31,8 @@ public final class TlsErrorClassifier {
           return Optional.of(
               "is not valid yet (%s); check the clocks".formatted(cause.getMessage()));
         }
-        case CertificateException _ when cause.getCause() instanceof IOException ioError -> {
+        case CertificateException invalid
+            when invalid.getCause() instanceof IOException ioError -> {
           return Optional.of("cannot be checked: " + ioError.getMessage());
         }
         default -> {}
