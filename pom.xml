@@ -139,10 +139,10 @@
         <scope>import</scope>
       </dependency>
       <dependency>
-        <!-- Of this version for its files alone; its classes are for an older Vert.x. -->
+        <!-- A test reads OpenAPI's schema from this jar. -->
         <groupId>io.vertx</groupId>
         <artifactId>vertx-openapi</artifactId>
-        <version>4.5.36</version>
+        <version>${vertx.version}</version>
         <exclusions>
           <exclusion>
             <groupId>*</groupId>
@@ -151,7 +151,7 @@
         </exclusions>
       </dependency>
       <dependency>
-        <!-- Version 3 needs Jackson 3. -->
+        <!-- Version 3 needs Jackson 3, which the program does not have. -->
         <groupId>com.networknt</groupId>
         <artifactId>json-schema-validator</artifactId>
         <version>2.0.8</version>

@@ -145,8 +145,8 @@ public final class LoginCommand extends Subcommand {
     }
   }
 
-  // System.console() is null without a terminal. That holds on newer JDKs, too, because the
-  // launcher script sets the property jdk.console.
+  // System.console() is null without a terminal, because the launcher script sets the property
+  // jdk.console.
   @SuppressWarnings("SystemConsoleNull")
   private String readSecret() throws IOException {
     @Nullable Console console = System.console();

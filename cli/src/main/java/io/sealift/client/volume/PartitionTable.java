@@ -122,7 +122,7 @@ record PartitionTable(
               .map(distance -> first.orElseThrow() + distance)
               .filter(later -> later != offset);
     }
-    return List.copyOf(partitions);
+    return partitions;
   }
 
   private static Optional<Long> firstExtended(List<Partition> entries) {
@@ -179,7 +179,7 @@ record PartitionTable(
                 mbr.get(entryOffset) != 0));
       }
     }
-    return partitions;
+    return List.copyOf(partitions);
   }
 
   private static Optional<List<Partition>> readGpt(BoundedImageReader disk, int sectorBytes)

@@ -43,7 +43,7 @@ record KeyActions(KmsActionContext context) {
             "EnableAutomaticRotation",
             "RotationInterval",
             "Tags")
-        .unsupported("DKMSInstanceId", "Policy");
+        .unsupported("DKMSInstanceId", "Policy", "KeyStorageMechanism");
     actions.read("DescribeKey", this::describe).required("KeyId");
     actions.read("ListKeys", this::list).honoured("PageNumber", "PageSize", "Filters");
     actions
@@ -72,7 +72,8 @@ record KeyActions(KmsActionContext context) {
     actions
         .change("SetDeletionProtection", this::protect)
         .required("EnableDeletionProtection")
-        .honoured("KeyId", "ProtectedResourceArn", "DeletionProtectionDescription");
+        .honoured("KeyId", "ProtectedResourceArn", "DeletionProtectionDescription")
+        .unsupported("KmsInstanceId");
   }
 
   private CompletionStage<ResponseFields> protect(RpcCall call) {

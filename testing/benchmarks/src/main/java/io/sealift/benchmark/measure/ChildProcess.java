@@ -50,6 +50,8 @@ public record ChildProcess(String name, Process process, Path resultFile) implem
     command.add("-XX:-UsePerfData");
     command.add("-XX:Tier4InvocationThreshold=60000");
     command.add("-XX:Tier4CompileThreshold=60000");
+    command.add("--enable-native-access=ALL-UNNAMED");
+    command.add("--sun-misc-unsafe-memory-access=allow");
     command.add("-cp");
     command.add(System.getProperty("java.class.path"));
     command.add(program.getName());

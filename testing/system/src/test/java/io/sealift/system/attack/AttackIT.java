@@ -42,7 +42,7 @@ class AttackIT {
 
   /** Attacks of one kind. */
   @FunctionalInterface
-  private interface Attacks {
+  interface Attacks {
     void run(Tally tally) throws Exception;
   }
 

@@ -82,6 +82,9 @@ public final class SealiftProcess implements AutoCloseable {
     line.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     line.addAll(List.of("-Xmx512m", "-XX:-UsePerfData", "-XX:+UseSerialGC"));
     line.addAll(QuickStart.options());
+    // As in the launcher. Without them, Java warns of the libraries.
+    line.add("--enable-native-access=ALL-UNNAMED");
+    line.add("--sun-misc-unsafe-memory-access=allow");
     // From build/archive-classes.
     Path archive = LIBRARY.resolve("tests.options");
     if (Files.exists(archive)) {
