@@ -27,6 +27,11 @@ final class Releases implements Feature {
   private final Set<Integer> withdrawn = new HashSet<>();
   private final Set<Integer> withdrawnBeforeRestore = new HashSet<>();
 
+  /** The versions that were skipped, or that have waited for an approval. */
+  private final Set<Integer> held = new HashSet<>();
+
+  private final Set<Integer> heldBeforeRestore = new HashSet<>();
+
   Releases(World world, Requests requests, Builds builds) {
     this.builds = builds;
     this.world = world;
@@ -193,7 +198,16 @@ final class Releases implements Feature {
   }
 
   @Override
+  public void check() {
+    versions()
+        .newestFirst()
+        .filter(row -> row.status() == Status.SKIPPED || row.status() == Status.READY)
+        .forEach(row -> held.add(row.number()));
+  }
+
+  @Override
   public void stateWasRestored() {
+    heldBeforeRestore.addAll(held);
     withdrawnBeforeRestore.addAll(withdrawn);
   }
 
@@ -201,14 +215,25 @@ final class Releases implements Feature {
   public void heal() throws InterruptedException {
     if (versions().rule().isEmpty()) {
       var _ = changeRule();
-    } else if (versions()
-        .rule()
-        .filter(rule -> rule.manual() && rule.releaseAfterSeconds().isEmpty())
-        .isPresent()) {
+    } else {
       var _ =
           release(
-              versions().waiting().filter(row -> row.status() == Status.READY).findFirst(), false);
+              versions()
+                  .waiting()
+                  .filter(row -> row.status() == Status.READY)
+                  .findFirst()
+                  .filter(this::needsApproval),
+              false);
     }
+  }
+
+  /** After a restore, no rule may release a version that the lost journal had held back. */
+  private boolean needsApproval(Row row) {
+    return heldBeforeRestore.contains(row.number())
+        || versions()
+            .rule()
+            .filter(rule -> rule.manual() && rule.releaseAfterSeconds().isEmpty())
+            .isPresent();
   }
 
   @Override
