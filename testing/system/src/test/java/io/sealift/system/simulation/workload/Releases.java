@@ -227,13 +227,12 @@ final class Releases implements Feature {
     }
   }
 
-  /** After a restore, no rule may release a version that the lost journal had held back. */
+  /** After a restore, no automatic rule releases a version that the lost journal had held back. */
   private boolean needsApproval(Row row) {
-    return heldBeforeRestore.contains(row.number())
-        || versions()
-            .rule()
-            .filter(rule -> rule.manual() && rule.releaseAfterSeconds().isEmpty())
-            .isPresent();
+    ReplicationRule rule = versions().rule().orElseThrow();
+    return rule.manual()
+        ? rule.releaseAfterSeconds().isEmpty()
+        : heldBeforeRestore.contains(row.number());
   }
 
   @Override
