@@ -393,7 +393,7 @@ services:
     volumes:
       - ./haproxy.cfg:/usr/local/etc/haproxy/haproxy.cfg:ro
     networks:
-      edge: { aliases: [api.edge] }
+      edge: { aliases: [api.edge, proxy.edge] }
       backbone: { aliases: [api.edge] }
     # Until its first check, HAProxy counts a coordinator as ready. One that fails to start does not stop the proxy.
     depends_on:

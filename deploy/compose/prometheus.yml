@@ -19,4 +19,4 @@ scrape_configs:
       - targets: [coordinator-1.edge:9104, coordinator-2.edge:9104]
   - job_name: sealift-proxy
     static_configs:
-      - targets: [api.edge:8405]
+      - targets: [proxy.edge:8405]

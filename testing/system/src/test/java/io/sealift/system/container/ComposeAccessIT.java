@@ -57,6 +57,9 @@ class ComposeAccessIT {
   /** Which of these wishes somebody in the region north is granted with these credentials. */
   private static List<String> allowed(
       ComposeCluster cluster, String credentials, String... wishes) {
+    // Kafka's own image has an older Java than the probe needs.
+    String agent = cluster.containers("agent-north").getFirst();
+    String image = cluster.docker().call("inspect", "--format={{.Image}}", agent).strip();
     List<String> line =
         new ArrayList<>(
             List.of(
@@ -69,12 +72,12 @@ class ComposeAccessIT {
                     + ":/client.properties:ro",
                 "--volume=" + absolute("target/test-classes") + ":/tests:ro",
                 "--entrypoint=java",
-                "apache/kafka:4.4.0",
+                image,
                 "-XX:TieredStopAtLevel=1",
                 // Only what the probe says counts.
-                "-Dorg.apache.logging.log4j.level=OFF",
+                "-Dslf4j.provider=org.slf4j.helpers.NOP_FallbackServiceProvider",
                 "-cp",
-                "/tests:/opt/kafka/libs/*",
+                "/tests:/opt/sealift/lib/*",
                 AccessProbe.class.getName(),
                 "kafka-1:9092",
                 "/client.properties"));

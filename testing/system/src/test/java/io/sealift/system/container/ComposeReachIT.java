@@ -43,7 +43,8 @@ class ComposeReachIT {
             "agent-south 9101",
             "kafka-1 9094",
             "kafka-1 29091",
-            "prometheus 9090");
+            "prometheus 9090",
+            "proxy 8405");
     assertThat(reached)
         .containsExactly(
             "agent-north 9101",
