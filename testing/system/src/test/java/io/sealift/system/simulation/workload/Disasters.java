@@ -2,6 +2,7 @@ package io.sealift.system.simulation.workload;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sealift.coordinator.state.JournalRevision;
 import io.sealift.coordinator.state.Restore;
 import io.sealift.system.simulation.SimulatedCluster;
 import io.sealift.system.simulation.recovery.Operator;
@@ -24,6 +25,8 @@ final class Disasters implements Feature {
   private interface Work {
     void run() throws IOException, InterruptedException;
   }
+  private long highestEpoch = Long.MIN_VALUE;
+  private long highestEpochBeforeRestore = Long.MIN_VALUE;
 
   Disasters(World world) {
     this.world = world;
@@ -124,6 +127,18 @@ final class Disasters implements Feature {
   @Override
   public void check() {
     operator.knowledge().check();
+    long epoch = JournalRevision.journalEpoch(world.state());
+    // With a wrong clock, a restore can repeat an epoch. A site must then prove the loss, so that
+    // the journal gets a later one.
+    if (epoch <= highestEpochBeforeRestore) {
+      cluster.expectError("decisions were lost");
+    }
+    highestEpoch = Math.max(highestEpoch, epoch);
+  }
+
+  @Override
+  public void stateWasRestored() {
+    highestEpochBeforeRestore = highestEpoch;
   }
 
   @Override
