@@ -217,9 +217,9 @@ class ComposeSiteIT {
   }
 
   private void assertPrometheusScrapesTheOwnRegion() {
-    Awaitility.await("two coordinators and one agent")
+    Awaitility.await("two coordinators, their proxy and one agent")
         .atMost(ComposeCluster.TIMEOUT)
-        .until(() -> new ComposePrometheus(cluster).answers("sum(up) == 3 and count(up) == 3"));
+        .until(() -> new ComposePrometheus(cluster).answers("sum(up) == 4 and count(up) == 4"));
   }
 
   private void restoreOnlyKafka() throws IOException {
