@@ -220,7 +220,14 @@ class JobEngineIT {
             .withMessageContaining("Kafka did not accept the command");
       }
       broker = new EmbeddedKafka(directory, 0);
-      var _ = sender.send(TestEngine.ACCOUNT, traces.newTrace(), command);
+      // Until the producer has reconnected, further commands are refused too.
+      Awaitility.await()
+          .atMost(Duration.ofMinutes(1))
+          .untilAsserted(() ->
+              assertThat(sender.send(TestEngine.ACCOUNT, traces.newTrace(), command))
+                  .failsWithin(Duration.ofSeconds(30))
+                  .withThrowableThat()
+                  .withMessageContaining("no decision arrived"));
 
       Awaitility.await()
           .atMost(Duration.ofSeconds(30))

@@ -25,6 +25,7 @@ final class Disasters implements Feature {
   private interface Work {
     void run() throws IOException, InterruptedException;
   }
+
   private long highestEpoch = Long.MIN_VALUE;
   private long highestEpochBeforeRestore = Long.MIN_VALUE;
 
