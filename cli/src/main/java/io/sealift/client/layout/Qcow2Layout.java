@@ -246,7 +246,7 @@ public final class Qcow2Layout implements ExportFileLayout {
   }
 
   /** Divides, and rounds up. */
-  private static int ceilDiv(long amount, int unit) {
+  static int ceilDiv(long amount, long unit) {
     return Math.toIntExact(Math.ceilDiv(amount, unit));
   }
 }

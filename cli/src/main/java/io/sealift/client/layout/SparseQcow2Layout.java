@@ -1,5 +1,7 @@
 package io.sealift.client.layout;
 
+import static io.sealift.client.layout.Qcow2Layout.ceilDiv;
+
 import io.sealift.blocks.disk.BlockSet;
 import java.nio.ByteBuffer;
 import java.util.BitSet;
@@ -58,10 +60,6 @@ public final class SparseQcow2Layout {
         used.set(l2Start + cluster / ENTRIES_PER_CLUSTER);
       }
     }
-  }
-
-  private static int ceilDiv(long dividend, long divisor) {
-    return (int) Math.ceilDiv(dividend, divisor);
   }
 
   private static long position(int cluster) {
