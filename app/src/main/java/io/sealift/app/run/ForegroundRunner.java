@@ -4,6 +4,7 @@ import ch.qos.logback.classic.ClassicConstants;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.util.ContextInitializer;
 import ch.qos.logback.core.joran.spi.JoranException;
+import io.sealift.runtime.schedule.UnhandledFailures;
 import io.sealift.security.cipher.AeadEngine;
 import java.io.PrintWriter;
 import java.util.concurrent.CompletableFuture;
@@ -27,9 +28,7 @@ public final class ForegroundRunner {
     AeadEngine.registerShutdownHook();
     // Log uncaught exceptions, so that they appear in 'region logs' and 'doctor --report'.
     Thread.setDefaultUncaughtExceptionHandler((thread, exception) ->
-        LoggerFactory.getLogger(ForegroundRunner.class)
-            .atError()
-            .setCause(exception)
+        UnhandledFailures.report(LoggerFactory.getLogger(ForegroundRunner.class), exception)
             .log("a thread ended by a defect"));
     if (System.getProperty(ClassicConstants.CONFIG_FILE_PROPERTY) != null) {
       return;

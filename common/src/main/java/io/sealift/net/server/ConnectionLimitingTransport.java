@@ -7,6 +7,7 @@ import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.sealift.net.dial.LoopbackSockets;
+import io.sealift.runtime.schedule.UnhandledFailures;
 import io.vertx.core.Vertx;
 import io.vertx.core.VertxOptions;
 import io.vertx.core.impl.transports.EpollTransport;
@@ -17,11 +18,9 @@ import io.vertx.core.transport.Transport;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.concurrent.Executors;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.function.IntPredicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
 
 /**
  * Reports each connection to a {@link ConnectionGuard} when it is accepted. Vert.x reports it only
@@ -61,7 +60,8 @@ public final class ConnectionLimitingTransport {
     Transport transport =
         new TransportInternal("watched", true, null, isNative ? epoll(acceptor) : nio(acceptor));
     Vertx vertx = Vertx.builder().withTransport(transport).with(options).build();
-    vertx.exceptionHandler(ConnectionLimitingTransport::logUnhandled);
+    vertx.exceptionHandler(failure ->
+        UnhandledFailures.report(LOGGER, failure).log("unhandled exception on an event loop"));
     vertx.setPeriodic(
         TcpSocketTuning.KEEP_ALIVE_SCAN_INTERVAL.toMillis(),
         timer -> {
@@ -69,17 +69,6 @@ public final class ConnectionLimitingTransport {
           vertx.executeBlocking(Executors.callable(knownAddresses::sync), true);
         });
     return vertx;
-  }
-
-  /**
-   * Logs an event loop's unhandled exception. A rejected task is logged only at debug level,
-   * because it occurs only during shutdown, when Vert.x stops its workers before its event loops.
-   */
-  private static void logUnhandled(Throwable failure) {
-    LOGGER
-        .atLevel(failure instanceof RejectedExecutionException ? Level.DEBUG : Level.ERROR)
-        .setCause(failure)
-        .log("unhandled exception on an event loop");
   }
 
   private static NioTransport nio(Acceptor acceptor) {

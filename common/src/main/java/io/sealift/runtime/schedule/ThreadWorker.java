@@ -45,7 +45,7 @@ final class ThreadWorker implements Worker {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (RuntimeException | Error e) {
-      LOGGER.atError().setCause(e).log("background work failed by a defect");
+      UnhandledFailures.report(LOGGER, e).log("background work failed by a defect");
     }
   }
 

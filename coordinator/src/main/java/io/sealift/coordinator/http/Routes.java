@@ -8,6 +8,7 @@ import io.sealift.model.IdSource;
 import io.sealift.protocol.api.ApiRoute;
 import io.sealift.protocol.api.Refusal;
 import io.sealift.protocol.api.RefusalReason;
+import io.sealift.runtime.schedule.UnhandledFailures;
 import io.vertx.core.Handler;
 import io.vertx.core.Vertx;
 import io.vertx.core.http.HttpMethod;
@@ -223,7 +224,8 @@ public final class Routes {
           routing.request(),
           Refusal.of(RefusalReason.INVALID, "request", "its host or its path is malformed"));
     } else if (routing.failure() != null) {
-      LOGGER.atError().setCause(routing.failure()).log("request failed with an unexpected error");
+      UnhandledFailures.report(LOGGER, routing.failure())
+          .log("request failed with an unexpected error");
       dispatcher.refuse(
           routing.request(), Refusal.of(RefusalReason.INTERNAL, "server", "internal error"));
     } else {

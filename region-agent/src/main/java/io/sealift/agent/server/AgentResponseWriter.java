@@ -16,6 +16,7 @@ import io.sealift.protocol.api.RefusedException;
 import io.sealift.protocol.message.AgentErrorResponse;
 import io.sealift.protocol.message.TextSanitizer;
 import io.sealift.runtime.json.StrictJson;
+import io.sealift.runtime.schedule.UnhandledFailures;
 import io.sealift.runtime.telemetry.TraceScope;
 import io.vertx.core.Context;
 import io.vertx.core.Vertx;
@@ -123,7 +124,9 @@ final class AgentResponseWriter {
       case ReportFailedException _ ->
           refuse(new HttpRefusalException(503, "the segment could not be reported"));
       default -> {
-        LOGGER.atError().addKeyValue("path", request.path()).setCause(error).log("request failed");
+        UnhandledFailures.report(LOGGER, error)
+            .addKeyValue("path", request.path())
+            .log("request failed");
         end(500, "text/plain; charset=utf-8", "internal error\n");
       }
     }

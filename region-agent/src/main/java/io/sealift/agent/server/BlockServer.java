@@ -20,6 +20,7 @@ import io.sealift.net.server.PathProbeHandler;
 import io.sealift.protocol.message.AgentMessage.AgentRegistered;
 import io.sealift.protocol.ticket.TransferTicket;
 import io.sealift.runtime.schedule.Scheduler;
+import io.sealift.runtime.schedule.UnhandledFailures;
 import io.sealift.runtime.telemetry.MetricNames;
 import io.vertx.core.Future;
 import io.vertx.core.Vertx;
@@ -367,7 +368,7 @@ public final class BlockServer extends AgentHttpServer {
           .log("pull refused");
       authorizer.refuse(request, refusal);
     } else {
-      LOGGER.atError().setCause(error).log("pull failed");
+      UnhandledFailures.report(LOGGER, error).log("pull failed");
       authorizer.refuse(request, new HttpRefusalException(500, "internal error"));
     }
   }
