@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -46,6 +47,9 @@ class OwnKafkaIT {
   private static final String OLDEST = "4.2.0";
 
   private static final String INIT = "--admin-config kafka-admin.properties";
+
+  /** The script starts 26 of Kafka's tools, and each JVM needs over 7 s on a busy machine. */
+  private static final Duration SCRIPT_TIMEOUT = Duration.ofMinutes(10);
 
   @TempDir private Path work;
 
@@ -131,11 +135,12 @@ class OwnKafkaIT {
       Set<Object> otherTeam = outsideSealift(admin);
 
       production.run(production.initCommand(INIT));
-      KafkaTools.install(staging.directory(), Map.of());
+      Workplace kafkaTeam = KafkaTools.install(staging.directory(), Map.of());
       staging.run(staging.initCommand("--dry-run --prefix", "images-", "stage-"));
-      staging.run(
+      kafkaTeam.run(
           "BROKERS=%s ADMIN_CONFIG=kafka-admin.properties sh sealift-kafka.sh"
-              .formatted(kafka.address()));
+              .formatted(kafka.address()),
+          SCRIPT_TIMEOUT);
       assertThat(
               staging.run(
                   "sealift init kafka %s --prefix sealift.staging. --regions north --replication-factor 1"

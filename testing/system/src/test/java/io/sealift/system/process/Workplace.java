@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,9 +32,14 @@ public record Workplace(Path directory, Map<String, String> environment) {
 
   /** The same for lines in one text. Returns their standard output. */
   public String run(String lines) throws IOException {
+    return run(lines, SealiftProcess.TIMEOUT);
+  }
+
+  /** The same for lines that need more time than a few commands. */
+  String run(String lines, Duration timeout) throws IOException {
     Files.writeString(directory.resolve("pasted.sh"), lines + "\n");
     try (SealiftProcess shell = start("bash -euo pipefail pasted.sh")) {
-      assertThat(shell.awaitExit()).as("%s: %s%s", lines, shell.out(), shell.err()).isZero();
+      assertThat(shell.awaitExit(timeout)).as("%s: %s%s", lines, shell.out(), shell.err()).isZero();
       return shell.out();
     }
   }
