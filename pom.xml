@@ -31,6 +31,9 @@
     <unit.tests>!gate</unit.tests>
     <integration.tests>quick</integration.tests>
     <excluded.tests>measurement</excluded.tests>
+    <!-- Failsafe ignores -DskipTests, and has a property of its own. -->
+    <skipTests>false</skipTests>
+    <skipITs>${skipTests}</skipITs>
     <tagged-tests.skip>true</tagged-tests.skip>
     <class-archive.skip>true</class-archive.skip>
     <!-- bom.json takes seconds, and only the archives and the container images contain it. -->
