@@ -100,6 +100,11 @@ final class CertificateBuilder {
       for (var extension : extensions.entrySet()) {
         builder.addExtension(extension.getKey(), false, extension.getValue());
       }
+      // RFC 5280, section 4.2.1.2. Strict clients refuse an authority without it.
+      builder.addExtension(
+          Extension.subjectKeyIdentifier,
+          false,
+          new JcaX509ExtensionUtils().createSubjectKeyIdentifier(publicKey));
       var signer = new JcaContentSignerBuilder("SHA256withECDSA").build(key);
       return new JcaX509CertificateConverter().getCertificate(builder.build(signer));
 

@@ -3,7 +3,11 @@ package io.sealift.security.authority;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.sealift.security.tls.Pem;
 import io.sealift.security.tls.TlsCertificate;
+import io.sealift.testing.Prerequisites;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.cert.CertPathValidator;
 import java.security.cert.CertPathValidatorException;
@@ -18,6 +22,9 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class CertificateAuthorityTest {
   private static final Instant NOW = Instant.parse("2026-03-01T12:00:00Z");
@@ -50,6 +57,28 @@ class CertificateAuthorityTest {
     validate(issued.certificate(), root.certificate());
     assertThatThrownBy(() -> validate(issued.certificate(), other.certificate()))
         .isInstanceOf(CertPathValidatorException.class);
+  }
+
+  /** Python checks this strictly from version 3.13 on. Java does not. */
+  @ParameterizedTest
+  @ValueSource(strings = {"sslserver", "sslclient"})
+  void theChainPassesOpenSslsStrictChecks(String purpose, @TempDir Path directory)
+      throws Exception {
+    Prerequisites.requirePrograms("openssl");
+    Files.writeString(directory.resolve("ca.pem"), Pem.of(List.of(root.certificate())));
+    Files.writeString(
+        directory.resolve("tls.pem"), Pem.of(List.of(issue("api.example").certificate())));
+    String command =
+        "openssl verify -x509_strict -attime %d -purpose %s -CAfile ca.pem tls.pem"
+            .formatted(NOW.getEpochSecond(), purpose);
+
+    Process openssl =
+        new ProcessBuilder(command.split(" ", -1))
+            .directory(directory.toFile())
+            .redirectErrorStream(true)
+            .start();
+
+    assertThat(openssl.getInputStream()).hasContent("tls.pem: OK");
   }
 
   @Test
