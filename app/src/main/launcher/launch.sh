@@ -63,6 +63,13 @@ java_options() {
   is_server=
   # Java has a console without a terminal, too, unless it is the old one.
   options=(-XX:+ExitOnOutOfMemoryError -XX:-UsePerfData -Djava.awt.headless=true -Djdk.console=java.base)
+  # The environment may have options for other Java programs. Their initial heap could exceed our limit, and 0 restores
+  # Java's default.
+  options+=(-Xms0)
+  # Java refuses two collectors, so the operator's choice replaces ours.
+  local chosen="${SEALIFT_JAVA_OPTS-} ${JAVA_TOOL_OPTIONS-} ${JDK_JAVA_OPTIONS-} ${_JAVA_OPTIONS-}"
+  local collector=(-XX:+UseSerialGC)
+  if [[ $chosen =~ -XX:\+Use(Serial|Parallel|G1|Z|Shenandoah)GC ]]; then collector=(); fi
   case "${1-} ${2-}" in
     "up "* | "demo "* | "coordinator "* | "region-agent "* | "kafka "*)
       is_server=yes
@@ -71,34 +78,30 @@ java_options() {
       options+=(-XX:Tier4InvocationThreshold=60000 -XX:Tier4CompileThreshold=60000) ;;
     "restore "*)
       # It decrypts the whole journal, and starts the broker of a stopped cluster.
-      options+=(-Xmx1g -XX:+UseSerialGC) ;;
+      options+=(-Xmx1g "${collector[@]}") ;;
     "image serve")
       is_server=yes
       # The heap holds 128 MiB of blocks. The whole process stays below 400 MiB.
-      options+=(-Xms208m -Xmx256m -Xmn16m -XX:MaxDirectMemorySize=128m -XX:+UseSerialGC -Dsealift.log.level=INFO)
+      options+=(-Xms208m -Xmx256m -Xmn16m -XX:MaxDirectMemorySize=128m "${collector[@]}" -Dsealift.log.level=INFO)
       options+=(-XX:Tier4InvocationThreshold=60000 -XX:Tier4CompileThreshold=60000) ;;
     "image import" | "image digest" | "image sign" | "image export" | "image follow" | "disk create")
       # Only the second compiler uses the processor's instructions for digests. It must leave most other code alone.
-      options+=(-Xmx384m -Xmn32m -XX:+UseSerialGC -XX:CompileThresholdScaling=4)
+      options+=(-Xmx384m -Xmn32m "${collector[@]}" -XX:CompileThresholdScaling=4)
       options+=(-XX:Tier4InvocationThreshold=60000 -XX:Tier4CompileThreshold=60000)
       # They print their errors themselves, and to start the log takes as long as a short command.
       options+=(-Dslf4j.provider=org.slf4j.helpers.NOP_FallbackServiceProvider -Dslf4j.internal.verbosity=WARN)
-      # Standard output may carry a disk, so Java's own messages must not go there.
-      options+=(-Xlog:disable -Xlog:all=warning:stderr -XX:+DisplayVMOutputToStderr)
       # Otherwise JNA runs ldconfig, to search libraries that nothing needs.
       options+=(-Djna.platform.library.path=) ;;
     *)
       # These commands end before the second compiler's work would pay, and most of the first one's.
-      options+=(-Xmx384m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=4)
+      options+=(-Xmx384m "${collector[@]}" -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=4)
       # They handle no blocks. Without native ciphers, they also work if nothing can be unpacked into /tmp.
       options+=(-Dorg.bouncycastle.native.cpu_variant=java) ;;
   esac
+  # A command's standard output may carry JSON or a disk, so Java's own messages must not go there.
+  [ -n "$is_server" ] || options+=(-Xlog:disable -Xlog:all=warning:stderr -XX:+DisplayVMOutputToStderr)
   # An agent has few and large objects. With G1, it needs more memory, and more processor time at rest.
-  # Java refuses two collectors, so the operator's choice replaces this one.
-  local chosen="${SEALIFT_JAVA_OPTS-} ${JAVA_TOOL_OPTIONS-} ${JDK_JAVA_OPTIONS-} ${_JAVA_OPTIONS-}"
-  if [ "${1-}" = region-agent ] && ! [[ $chosen =~ -XX:\+Use(Serial|Parallel|G1|Z|Shenandoah)GC ]]; then
-    options+=(-XX:+UseSerialGC -Xms96m -Xmn32m)
-  fi
+  if [ "${1-}" = region-agent ] && ((${#collector[@]})); then options+=("${collector[@]}" -Xms96m -Xmn32m); fi
   local temporary=/tmp
   # Root's doctor checks the services, which do not have root's TMPDIR.
   if [[ $chosen != *java.io.tmpdir* && "$EUID ${1-}" != "0 doctor" ]]; then temporary_directory; fi

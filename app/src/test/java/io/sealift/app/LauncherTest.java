@@ -93,6 +93,45 @@ class LauncherTest {
     assertThat(line.split(" ", -1)).filteredOn(word -> word.endsWith("GC")).containsOnly(collector);
   }
 
+  /** A CI runner may have such options for its other Java programs. The real Java judges them. */
+  @ParameterizedTest
+  @CsvSource({
+    "status, -XX:+UseG1GC",
+    "image import, -XX:+UseZGC",
+    "image serve, -XX:+UseParallelGC",
+    "restore, -Xms2g -Xmx4g",
+    "image follow, -Xms512m"
+  })
+  void javaStartsWithTheOptionsOfOtherPrograms(String command, String options) throws Exception {
+    useRealJava();
+
+    assertThat(
+            printed(
+                "C.UTF-8",
+                "JAVA_TOOL_OPTIONS='%s' exec bash \"$0\" %s".formatted(options, command)))
+        .contains("Runtime Environment");
+  }
+
+  @Test
+  void javasOwnErrorIsNotOnStandardOutput() throws Exception {
+    useRealJava();
+
+    assertThat(printed("C.UTF-8", "! SEALIFT_JAVA_OPTS=-Xms1g bash \"$0\" status --json"))
+        .isEmpty();
+  }
+
+  /** Java checks the launcher's options, and prints its version instead of running the program. */
+  private void useRealJava() throws Exception {
+    program(
+        "java",
+        """
+        case "$*" in *-XshowSettings*) echo 'java.specification.version = 25'; exit ;; esac
+        options=$(echo "$*" | sed 's/ -cp .*//')
+        exec "%s/bin/java" $options --version
+        """
+            .formatted(System.getProperty("java.home")));
+  }
+
   @Test
   void aBuildLeavesNoLibraryOfAnEarlierRelease() throws Exception {
     Path library = directory.resolve("app/target/lib");
