@@ -42,8 +42,15 @@ import java.util.TreeMap;
 record LoginChecks(
     ClientSettings settings, Map<String, String> environment, Optional<RegionId> requiredRegion) {
   private static final Duration TIMEOUT = Duration.ofSeconds(5);
-  private static final Set<String> LOST_REDUNDANCY =
-      Set.of(ProblemCode.KAFKA_DEGRADED.name(), ProblemCode.STANDBY_MISSING.name());
+
+  /** The problems of Kafka and the coordinators, on which every user of the API depends. */
+  private static final Set<String> CONTROL_PLANE_PROBLEMS =
+      Set.of(
+          ProblemCode.KAFKA_UNAVAILABLE.name(),
+          ProblemCode.KAFKA_DISK_FULL.name(),
+          ProblemCode.KAFKA_DEGRADED.name(),
+          ProblemCode.COORDINATOR_NOT_READY.name(),
+          ProblemCode.STANDBY_MISSING.name());
 
   List<CheckResult> run() throws IOException, InterruptedException {
     ApiClient client = new ApiClient(settings, TIMEOUT).withProxyOf(environment);
@@ -67,7 +74,7 @@ record LoginChecks(
                 "login",
                 "%s works for account %s".formatted(keyLabel, response.session().accountId())));
         results.add(CheckResult.ok("clock", "is close enough to the API's for signed requests"));
-        results.addAll(checkRedundancy(client));
+        results.addAll(checkControlPlane(client));
       } catch (IOException e) {
         results.add(
             e instanceof RestFailure refusal && refusal.is(RefusalReason.OUT_OF_TIME)
@@ -99,11 +106,11 @@ record LoginChecks(
     return results;
   }
 
-  /** Reports lost redundancy, which no check of a single machine could see. */
-  private static List<CheckResult> checkRedundancy(ApiClient client)
+  /** Reports outages and lost redundancy behind the API, which this machine cannot see itself. */
+  private static List<CheckResult> checkControlPlane(ApiClient client)
       throws IOException, InterruptedException {
     return client.callWithin(TIMEOUT.multipliedBy(2), RegionApi.LIST_PROBLEMS).problems().stream()
-        .filter(problem -> LOST_REDUNDANCY.contains(problem.code()))
+        .filter(problem -> CONTROL_PLANE_PROBLEMS.contains(problem.code()))
         .map(problem ->
             CheckResult.failed(
                 "cluster", problem.message(), problem.detail().orElse("run: sealift status")))

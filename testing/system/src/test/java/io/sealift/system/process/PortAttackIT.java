@@ -290,6 +290,9 @@ class PortAttackIT {
               StrictJson.mapper().readTree(status().out()).at("/regions/0/agents").asInt() == 0);
       awaitOnlyProblem("KAFKA_UNAVAILABLE", "Kafka does not answer");
       assertThat(isReady(api)).isFalse();
+      Terminal.Ended doctor = sites.terminal().runHere("doctor");
+      assertThat(doctor.out()).containsPattern("FAILED +cluster +Kafka does not answer");
+      assertThat(doctor.exitCode()).isEqualTo(1);
     } finally {
       roles.get(0).signal("CONT");
     }
