@@ -151,7 +151,7 @@ final class ProblemFinding {
 
   /**
    * Sets the problem's start time, and ignores later calls of {@link #since(Instant)}. Used when a
-   * problem enters a new stage, as when an expiring certificate expires.
+   * problem cannot have begun earlier, as when an expiring certificate has expired.
    */
   ProblemFinding exactlySince(Instant time) {
     since = time;

@@ -213,6 +213,8 @@ record RegionChecks(
                         : "The state of %s is unknown".formatted(id)))
             .remedy(Remedy.of("to see its last checks and log", "region logs", id));
     region.lastSeenAt().ifPresent(finding::since);
+    // A heartbeat has ended any earlier outage, also one that this coordinator has saved.
+    agents.lastHeard(id).filter(at -> !at.isAfter(now)).ifPresent(finding::exactlySince);
   }
 
   private void checkStore(Optional<WriteProblem> writeProblem) {

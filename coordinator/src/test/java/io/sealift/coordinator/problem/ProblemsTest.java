@@ -12,6 +12,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.coordinator.TestAgents;
+import io.sealift.coordinator.api.ApiFixture;
 import io.sealift.coordinator.api.ProblemsFixture;
 import io.sealift.coordinator.backup.ClusterBackupService;
 import io.sealift.coordinator.certificate.CertificateInUse.Holder;
@@ -65,6 +66,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /** The list of problems: its content, its times, and who sees what. */
 final class ProblemsTest extends ProblemsFixture {
@@ -240,6 +242,21 @@ final class ProblemsTest extends ProblemsFixture {
     api.cluster.put(unknown);
 
     assertThat(since(ProblemCode.STORE_UNKNOWN)).isEqualTo(NOW.plusSeconds(60));
+  }
+
+  @Test
+  void anOutageFromBeforeARestartEndsWithTheSitesHeartbeat(@TempDir Path directory)
+      throws Exception {
+    Instant earlier = NOW.minusSeconds(3600);
+    new ProblemStartTimes(directory.resolve("problems.json"), earlier)
+        .save(Map.of("NO_AGENT west", earlier));
+    api.close();
+    api = new ApiFixture(directory);
+
+    pass(0, EAST, WEST);
+    pass(150, EAST);
+
+    assertThat(since(ProblemCode.NO_AGENT)).isEqualTo(NOW);
   }
 
   @Test
