@@ -58,14 +58,31 @@ temporary_directory() {
   if [ -n "$flaw" ]; then echo "warning: using /tmp, because TMPDIR $flaw" >&2; else temporary=$real; fi
 }
 
+# Removes the options of other programs from the variables that every Java reads. A shell or a CI job sets them for its
+# builds, and they could stop a command, or write into its standard output. Only the properties that describe the
+# machine stay: its temporary directory, network, proxies and trust store, and Sealift's own.
+drop_foreign_options() {
+  local variable rest option kept
+  local next="^[[:space:]]*(([^[:space:]\"']|\"[^\"]*\"|'[^']*')+)(.*)"
+  local machine="^[\"']?-D(java\.io\.tmpdir=|(javax?\.net|jdk\.net|https?|sealift)\.|socksProxy)"
+  for variable in JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS; do
+    rest=${!variable-} kept=
+    while [[ $rest =~ $next ]]; do
+      option=${BASH_REMATCH[1]} rest=${BASH_REMATCH[3]}
+      if [[ $option =~ $machine ]]; then kept+=${kept:+ }$option; fi
+    done
+    # They stay in the environment, because all users can read a command line, and a trust store may have a password.
+    if [ -n "$kept" ]; then export "$variable=$kept"; else unset "$variable"; fi
+  done
+}
+
 # Sets the array options, Java's options for a command, and is_server.
 java_options() {
   is_server=
+  # A role runs as a service, whose environment is meant for it.
+  case "${1-}" in coordinator | region-agent | kafka) ;; *) drop_foreign_options ;; esac
   # Java has a console without a terminal, too, unless it is the old one.
   options=(-XX:+ExitOnOutOfMemoryError -XX:-UsePerfData -Djava.awt.headless=true -Djdk.console=java.base)
-  # The environment may have options for other Java programs. Their initial heap could exceed our limit, and 0 restores
-  # Java's default.
-  options+=(-Xms0)
   # Java refuses two collectors, so the operator's choice replaces ours.
   local chosen="${SEALIFT_JAVA_OPTS-} ${JAVA_TOOL_OPTIONS-} ${JDK_JAVA_OPTIONS-} ${_JAVA_OPTIONS-}"
   local collector=(-XX:+UseSerialGC)
@@ -158,6 +175,15 @@ class_path() {
 archive_classes() {
   local archive=$library/sealift.jsa new=$library/.sealift.jsa.$$
   if [ -e "$archive" ] || [ ! -w "$library" ]; then return; fi
+  (drop_foreign_options && write_archive "$new")
+  # An empty file means that this Java cannot do it.
+  [ -e "$new" ] || : >"$new"
+  mv -f "$new" "$archive"
+}
+
+# Writes the archive of classes to a file, if this Java can.
+write_archive() {
+  local new=$1
   # Two steps, because only they archive old classes such as picocli's. The heap in the archive needs G1.
   class_path init
   # The archive fits only commands with the same permissions.
@@ -168,9 +194,6 @@ archive_classes() {
   "$java" -Xshare:dump -XX:SharedClassListFile="$new.list" -XX:SharedArchiveFile="$new" -XX:+UseG1GC \
     "${permissions[@]}" "${path[@]}" >/dev/null 2>&1 </dev/null || true
   rm -f "$new.list"
-  # An empty file means that this Java cannot do it.
-  [ -e "$new" ] || : >"$new"
-  mv -f "$new" "$archive"
 }
 
 # Runs a command of the program in place of this shell.

@@ -96,20 +96,56 @@ class LauncherTest {
   /** A CI runner may have such options for its other Java programs. The real Java judges them. */
   @ParameterizedTest
   @CsvSource({
-    "status, -XX:+UseG1GC",
-    "image import, -XX:+UseZGC",
-    "image serve, -XX:+UseParallelGC",
-    "restore, -Xms2g -Xmx4g",
-    "image follow, -Xms512m"
+    "status, JAVA_TOOL_OPTIONS, -XX:+UseG1GC",
+    "image import, JAVA_TOOL_OPTIONS, -XX:+UseZGC",
+    "image serve, JAVA_TOOL_OPTIONS, -XX:+UseParallelGC",
+    "restore, JAVA_TOOL_OPTIONS, -Xms2g -Xmx4g",
+    "image follow, JAVA_TOOL_OPTIONS, -Xms512m",
+    "image export, JAVA_TOOL_OPTIONS, -verbose:gc",
+    "image export, JDK_JAVA_OPTIONS, -XX:+PrintCommandLineFlags",
+    "version, _JAVA_OPTIONS, -Xms512m",
+    "demo, JAVA_TOOL_OPTIONS, -javaagent:/opt/tracer.jar",
+    "status, JDK_JAVA_OPTIONS, @/etc/other.args",
+    "status, _JAVA_OPTIONS, -Dcom.sun.management.jmxremote.port=none"
   })
-  void javaStartsWithTheOptionsOfOtherPrograms(String command, String options) throws Exception {
+  void javaStartsWithTheOptionsOfOtherPrograms(String command, String variable, String options)
+      throws Exception {
     useRealJava();
 
     assertThat(
-            printed(
-                "C.UTF-8",
-                "JAVA_TOOL_OPTIONS='%s' exec bash \"$0\" %s".formatted(options, command)))
-        .contains("Runtime Environment");
+            printed("C.UTF-8", "%s='%s' exec bash \"$0\" %s".formatted(variable, options, command)))
+        .contains("Runtime Environment")
+        .as("Java's version, and nothing else")
+        .hasLineCount(3);
+  }
+
+  @Test
+  void propertiesOfTheMachineStillApply() throws Exception {
+    useRealJava();
+    String command =
+        """
+        export JAVA_TOOL_OPTIONS='-Xmx9g -Djavax.net.ssl.trustStore="/etc/our ca" -Dother="a -Dhttps.proxyPort=1"'
+        export JDK_JAVA_OPTIONS="'-Djava.io.tmpdir=/var/tmp' -ea" _JAVA_OPTIONS=-Dhttps.proxyHost=gateway
+        SEALIFT_JAVA_OPTS=-XshowSettings:properties exec bash "$0" image serve 2>&1
+        """;
+
+    assertThat(printed("C.UTF-8", command))
+        .contains(
+            "javax.net.ssl.trustStore = /etc/our ca",
+            "java.io.tmpdir = /var/tmp",
+            "https.proxyHost = gateway")
+        .doesNotContain("-Dother", "proxyPort", "-Xmx9g");
+  }
+
+  @Test
+  void aRoleTakesAllOptionsOfItsServiceButTheClassArchiveDoesNot() throws Exception {
+    Files.writeString(directory.resolve("release"), "JAVA_VERSION=\"25.0.1\"");
+    program("java", "echo \"${JAVA_TOOL_OPTIONS-none}\" >>\"${0%/*}/seen\"");
+
+    printed("C.UTF-8", "JAVA_TOOL_OPTIONS=-XX:+UseZGC exec bash \"$0\" coordinator");
+
+    assertThat(Files.readAllLines(directory.resolve("bin/seen")))
+        .containsExactly("none", "none", "-XX:+UseZGC");
   }
 
   @Test
@@ -125,7 +161,7 @@ class LauncherTest {
     program(
         "java",
         """
-        case "$*" in *-XshowSettings*) echo 'java.specification.version = 25'; exit ;; esac
+        case "$*" in -XshowSettings*) echo 'java.specification.version = 25'; exit ;; esac
         options=$(echo "$*" | sed 's/ -cp .*//')
         exec "%s/bin/java" $options --version
         """
