@@ -53,9 +53,19 @@ final class TenantInstallation implements AutoCloseable {
         .replace("--replication-factor 3", "--replication-factor 1");
   }
 
-  /** Runs shell commands that need no login, and returns their output. */
+  /**
+   * Runs shell commands that need no login, and returns their output. A failure includes the roles'
+   * logs, which are deleted with the test's directory.
+   */
   String run(String lines) throws IOException {
-    return place.run(lines);
+    try {
+      return place.run(lines);
+    } catch (AssertionError failure) {
+      StringBuilder logs = new StringBuilder();
+      roles.forEach((name, role) ->
+          logs.append("%nlog of %s:%n%s%s".formatted(name, role.out(), role.err())));
+      throw new AssertionError(failure.getMessage() + logs, failure);
+    }
   }
 
   /** Runs shell commands as the administrator of the installation, and returns their output. */
