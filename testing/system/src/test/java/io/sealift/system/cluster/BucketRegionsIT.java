@@ -258,14 +258,18 @@ class BucketRegionsIT {
             .write(work.resolve("large.raw"));
     String image = client.importImage(NORTH, "parts", disk);
     double before = cluster.metrics(NORTH, 1).value("sealift_s3_requests_total");
+    long start = System.nanoTime();
 
     String job = client.submit(ClusterClient.copy(image, NORTH, WEST).put("transfer", "compact"));
     client.awaitSucceeded(job);
 
-    // The segment has 128 blocks. Most requests are for manifests and periodic health checks, so a
-    // slow machine makes more of them.
-    double requests = cluster.metrics(NORTH, 1).value("sealift_s3_requests_total") - before;
-    System.out.printf("figure: requests for a patch: %.0f%n", requests);
+    // BucketHealth sends one request every six seconds, however long the copy takes.
+    long healthChecks = Duration.ofNanos(System.nanoTime() - start).toSeconds() / 6;
+    double requests =
+        cluster.metrics(NORTH, 1).value("sealift_s3_requests_total") - before - healthChecks;
+    System.out.printf(
+        "figure: requests for a patch: %.0f, and %d health checks%n", requests, healthChecks);
+    // The segment has 128 blocks. Most requests are for manifests.
     assertThat(requests).isLessThan(32);
     terminal.assertExportIsSame(client.imageOf(job, WEST), WEST, disk);
   }
