@@ -99,6 +99,8 @@ class MachineChangesIT {
     assertThat(user.get("/v1/agents").findValuesAsText("controlEndpoint"))
         .allMatch(endpoint -> endpoint.startsWith("[0:0:0:0:0:0:0:1]:"));
     awaitImage("web:1", SOUTH);
+    // Version numbers jump ahead until the site's store has been compared with the backup.
+    until(() -> !user.get("/v1/restore").hasNonNull("restoredAt"));
     Path next = DiskImages.writeSparse(work.resolve("next.raw"), 2, 1, 2);
     user.here("image", "import", next.toString(), "--region", NORTH, "--name", "web", "--wait");
     user.assertExportIsSame("web:2", SOUTH, next);
