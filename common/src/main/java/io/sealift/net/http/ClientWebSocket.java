@@ -4,6 +4,7 @@ import io.sealift.net.dial.DialedConnection;
 import io.sealift.net.dial.Urls;
 import io.sealift.net.http.DialerSocketFactory.Blocking;
 import io.sealift.protocol.message.UntrustedText;
+import io.sealift.runtime.schedule.SystemRuntime;
 import java.io.EOFException;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
@@ -132,8 +133,9 @@ public final class ClientWebSocket implements AutoCloseable {
     try (channel) {
       localChannel.complete(channel);
       ByteBuffer bytes = ByteBuffer.allocate(MAX_MESSAGE_BYTES);
+      CoalescingReader reader = new CoalescingReader(channel, SystemRuntime.INSTANCE);
       while (!socket.isClosed()
-          && channel.read(bytes.clear()) >= 0
+          && reader.readInto(bytes.clear())
           && webSocket.send(ByteString.of(bytes.flip()))) {
         awaitQueueSpace();
       }

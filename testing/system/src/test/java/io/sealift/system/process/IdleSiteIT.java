@@ -63,7 +63,7 @@ class IdleSiteIT {
 
   /** The shop uses the tunnel. Hourly reports and daily probes add up to 30 MB to each figure. */
   private static final Map<String, Integer> MAX_MEGABYTES =
-      Map.of(DIRECT, 220, SHOP, 250, PROXIED, 400);
+      Map.of(DIRECT, 220, SHOP, 220, PROXIED, 400);
 
   private final SiteNetwork network = new SiteNetwork();
   private final Proxies proxies = new Proxies(network);
