@@ -104,6 +104,8 @@ ip address add $1/24 dev $0
 ip netns add $0
 ip -n $1 link add $0 up master switch type veth peer eth0 netns $0
 ip -n $0 address add $2/24 dev eth0
+# Without a link-local address, it sends no router solicitations, which would count as the other sites' traffic.
+ip -n $0 link set eth0 addrgenmode none
 ip -n $0 link set eth0 up gso_max_segs 1
 ip -n $0 link set lo up
 ip -n $0 neighbour add $3 lladdr 02:00:00:00:00:01 dev eth0

@@ -15,7 +15,9 @@ class IdleRoutersIT {
   /** It contains one of the checks that a resting agent makes every five minutes. */
   private static final Duration WINDOW = Duration.ofMinutes(Long.getLong("sealift.minutes", 5));
 
-  private static final Duration UNTIL_REST = Duration.ofSeconds(150);
+  /** The last connection of the agent's start ends after five minutes. */
+  private static final Duration UNTIL_REST = Duration.ofSeconds(310);
+
   private static final String NORMAL = "normal";
   private static final String FORGETFUL = "forgetful";
 
