@@ -28,6 +28,12 @@ class DecoderFuzzIT {
   private static void fuzz(Path corpus, int seconds) throws Exception {
     Process process =
         new ProcessBuilder(
+                // The fuzzer limits its peak memory. As a direct child, it would inherit this JVM's
+                // peak, which depends on the classes that ran before.
+                "sh",
+                "-c",
+                "\"$@\"; exit",
+                "sh",
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-Xmx384m",
                 "-XX:+UseSerialGC",
