@@ -6,6 +6,8 @@ import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.SnapshotAttributes;
 import io.sealift.model.AccountId;
+import io.sealift.model.KeyId;
+import io.sealift.model.KeyReference;
 import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotId;
 import java.util.Comparator;
@@ -45,12 +47,16 @@ public final class SnapshotIndex {
    */
   private final Set<SnapshotId> copiedImageSnapshots = new HashSet<>();
 
+  /** Has only customer keys, because a region's own keys cannot be disabled or deleted. */
+  private final Map<KeyReference, Set<SnapshotId>> snapshotsByKey = new HashMap<>();
+
   SnapshotIndex(EntityLookup state) {
     this.state = state;
   }
 
   void onChange(@Nullable Entity before, @Nullable Entity after) {
     if (before instanceof Snapshot snapshot) {
+      SetMultimaps.remove(snapshotsByKey, snapshot.keyReference(), snapshot.snapshotId());
       snapshotsByRegion.computeIfPresent(
           snapshot.region(),
           (region, accounts) -> {
@@ -61,6 +67,11 @@ public final class SnapshotIndex {
           .ifPresent(id -> SetMultimaps.remove(snapshotsByDisk, id, snapshot.snapshotId()));
     }
     if (after instanceof Snapshot snapshot) {
+      if (snapshot.keyReference().isCustomerKey()) {
+        snapshotsByKey
+            .computeIfAbsent(snapshot.keyReference(), _ -> new TreeSet<>())
+            .add(snapshot.snapshotId());
+      }
       snapshotsByRegion
           .computeIfAbsent(snapshot.region(), region -> new HashMap<>())
           .computeIfAbsent(snapshot.account(), account -> new ChunkedSortedSet<>(OLDEST_FIRST))
@@ -144,6 +155,12 @@ public final class SnapshotIndex {
     return new MergedList<>(
         snapshotsByRegion.keySet().stream().map(region -> newest(account, region)).toList(),
         NEWEST_FIRST);
+  }
+
+  /** Returns the snapshots that a customer key encrypts, ordered by id. */
+  public Stream<Snapshot> under(KeyId key) {
+    return snapshotsByKey.getOrDefault(KeyReference.of(key), Set.of()).stream()
+        .flatMap(id -> state.snapshot(id).stream());
   }
 
   /** Returns all snapshots of a region, ordered by id. */

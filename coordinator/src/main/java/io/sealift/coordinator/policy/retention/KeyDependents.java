@@ -1,0 +1,84 @@
+package io.sealift.coordinator.policy.retention;
+
+import io.sealift.coordinator.state.Hold;
+import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.Snapshot;
+import io.sealift.coordinator.state.UnusableReason;
+import io.sealift.coordinator.state.cluster.ClusterState;
+import io.sealift.coordinator.state.cluster.ImageVersions;
+import io.sealift.model.KeyId;
+import io.sealift.model.KeyReference;
+import io.sealift.protocol.api.ImageStatus;
+import io.sealift.protocol.message.KeyState;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Finds everything that needs a customer key. The answers do not depend on this key's own state, so
+ * they hold before and after a change of it. A region's own keys have no dependents here, because
+ * they cannot be disabled or deleted.
+ */
+public record KeyDependents(ClusterState state, KeyId key) {
+  /** Returns the key's finished images that are not lost, ordered by version. */
+  public List<Image> images() {
+    return allImages()
+        .filter(image -> image.isFinished() && image.status() != ImageStatus.LOST)
+        .sorted(Comparator.comparing(Image::version).thenComparing(Image::imageId))
+        .toList();
+  }
+
+  /** Returns those {@link #images} whose version would not survive the key's deletion. */
+  public List<Image> onlyCopies() {
+    return images().stream()
+        .filter(image -> state.names().images(image.version()).stream().noneMatch(this::survives))
+        .toList();
+  }
+
+  /** Returns the key's finished snapshots that are not lost and belong to no image. */
+  public List<Snapshot> snapshotsWithoutImage() {
+    return state
+        .snapshots()
+        .under(key)
+        .filter(snapshot -> snapshot.status() != Snapshot.Status.CREATING && !snapshot.isLost())
+        .filter(snapshot -> state.images().usingSnapshot(snapshot.snapshotId()).isEmpty())
+        .toList();
+  }
+
+  /**
+   * Returns the holds of the linked VM disks that need the key, ordered by host and path. Other VM
+   * disks may need it too: a site wraps a disk's passphrase without the head office, and only the
+   * disk's key file stores the result.
+   */
+  public List<Hold> vmDisks() {
+    return allImages()
+        .filter(image -> !ImageVersions.isFailedOrLost(image))
+        .flatMap(image -> HoldValidator.holdsOn(state, image).stream())
+        .distinct()
+        .sorted(Comparator.comparing(Hold::host).thenComparing(Hold::path))
+        .toList();
+  }
+
+  private Stream<Image> allImages() {
+    return state
+        .snapshots()
+        .under(key)
+        .flatMap(snapshot -> state.imagesOf(snapshot.snapshotId()))
+        .distinct();
+  }
+
+  /** A copy under a disabled key survives, because that key can be enabled again. */
+  private boolean survives(Image copy) {
+    return copy.status() == ImageStatus.AVAILABLE
+        && UnusableReason.of(state, copy)
+            .filter(reason -> reason.status() != ImageStatus.KEY_DISABLED)
+            .isEmpty()
+        && copy.disks(state).map(Snapshot::keyReference).noneMatch(this::isDoomed);
+  }
+
+  private boolean isDoomed(KeyReference other) {
+    return other.equals(KeyReference.of(key))
+        || state.unusableKeyState(other).equals(Optional.of(KeyState.PENDING_DELETION));
+  }
+}
