@@ -143,7 +143,16 @@ public final class ResourceDetailFormatter {
         .add("Deletion", key.deletionAt())
         .add("Rotation", key.rotationSeconds().map(QuantityFormat::duration))
         .add("Next rotation", key.nextRotationAt())
-        .add("Owner", key.owner());
+        .add("Owner", key.owner())
+        .addList(
+            "VM disks", key.vmDisks().orElse(List.of()).stream().map(ResourceDetailFormatter::of));
+  }
+
+  private static ResourceDetailFormatter of(KeyJson.VmDisk disk) {
+    return new ResourceDetailFormatter()
+        .add("Host", UntrustedText.value(disk.host()))
+        .add("Path", UntrustedText.value(disk.path()))
+        .add("Image id", disk.imageId());
   }
 
   public static ResourceDetailFormatter of(JobJson job) {

@@ -1,5 +1,8 @@
 package io.sealift.protocol.api;
 
+import io.sealift.model.KeyId;
+import java.util.Optional;
+
 /**
  * The REST routes that add and remove holds. A hold protects an image from deletion while a linked
  * disk reads from it.
@@ -16,8 +19,9 @@ public final class ImageHoldApi {
    * @param diskId identifies the linked disk: a UUID in lower case, which the client chooses
    * @param host the machine that has the linked disk; 1 to 255 characters
    * @param path the linked disk's file on that machine; 1 to 512 characters
+   * @param keyId the encryption key that wraps the disk's passphrase, if the disk is encrypted
    */
-  public record NewHold(String diskId, String host, String path) {}
+  public record NewHold(String diskId, String host, String path, Optional<KeyId> keyId) {}
 
   public record HoldAdded(String holdId) {}
 

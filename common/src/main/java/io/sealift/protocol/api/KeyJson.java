@@ -1,9 +1,11 @@
 package io.sealift.protocol.api;
 
 import io.sealift.model.AccountId;
+import io.sealift.model.ImageId;
 import io.sealift.model.KeyId;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.message.KeyState;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -13,7 +15,10 @@ import java.util.Optional;
  *
  * @param name {@code default}, {@code service}, the first alias without {@code alias/}, or the id
  * @param missingVersions the versions that the region's outdated key ring lacks
+ * @param vmDisks the linked VM disks that need the key; other VM disks are unknown to the cluster,
+ *     and may need it too. Only in the answer about one of your own keys
  */
+@RecordBuilder
 public record KeyJson(
     KeyId keyId,
     String name,
@@ -27,4 +32,9 @@ public record KeyJson(
     Optional<Instant> deletionAt,
     Optional<Long> rotationSeconds,
     Optional<Instant> nextRotationAt,
-    Optional<AccountId> owner) {}
+    Optional<AccountId> owner,
+    Optional<List<VmDisk>> vmDisks)
+    implements KeyJsonBuilder.With {
+  /** A linked VM disk, and the image that it holds. */
+  public record VmDisk(ImageId imageId, String holdId, String host, String path) {}
+}

@@ -17,6 +17,8 @@ import java.util.stream.Stream;
  * @param rotation absent for a key with one version and no automatic rotation
  * @param revision counts the changes of the key, from 0. It tells whether the journal or the key
  *     ring is older. An automatic rotation does not count
+ * @param formerState the state before the deletion was scheduled. Absent if no deletion is
+ *     scheduled, or if that state is unknown
  */
 @RecordBuilder
 public record KeyDescription(
@@ -29,12 +31,46 @@ public record KeyDescription(
     Instant createdAt,
     Optional<Instant> deletionAt,
     Optional<KeyRotation> rotation,
-    long revision)
+    long revision,
+    Optional<KeyState> formerState)
     implements KeyDescriptionBuilder.With {
   public static final int MAX_DESCRIPTION_LENGTH = 8_192;
 
   public KeyDescription {
     description = TextSanitizer.of(description, MAX_DESCRIPTION_LENGTH);
+    formerState = state == KeyState.PENDING_DELETION ? formerState : Optional.empty();
+  }
+
+  /** Describes a key without a former state. */
+  @SuppressWarnings("checkstyle:ParameterNumber") // The record's components.
+  public KeyDescription(
+      KeyId keyId,
+      RegionId region,
+      Optional<AccountId> owner,
+      KeyState state,
+      int version,
+      String description,
+      Instant createdAt,
+      Optional<Instant> deletionAt,
+      Optional<KeyRotation> rotation,
+      long revision) {
+    this(
+        keyId,
+        region,
+        owner,
+        state,
+        version,
+        description,
+        createdAt,
+        deletionAt,
+        rotation,
+        revision,
+        Optional.empty());
+  }
+
+  /** Returns the state that the key has once a scheduled deletion is cancelled. */
+  public KeyState stateWithoutDeletion() {
+    return state.withoutDeletion(formerState);
   }
 
   /**
@@ -62,9 +98,14 @@ public record KeyDescription(
   /**
    * Merges this description with an older one from a backup, so that the key is enabled only if
    * both say so. If only the backup shows the key as disabled or scheduled for deletion, the result
-   * is disabled, with no deletion scheduled.
+   * is disabled, with no deletion scheduled. Likewise, a cancelled deletion enables the key only if
+   * both say so.
    */
   public KeyDescription reconciledWith(KeyDescription older) {
+    if (formerState.equals(Optional.of(KeyState.ENABLED))
+        && older.stateWithoutDeletion() != KeyState.ENABLED) {
+      return withFormerState(Optional.of(KeyState.DISABLED)).withRevision(revision + 1);
+    }
     return state != KeyState.ENABLED || older.state == KeyState.ENABLED
         ? this
         : withState(KeyState.DISABLED).withDeletionAt(Optional.empty()).withRevision(revision + 1);

@@ -28,4 +28,14 @@ public enum KeyState {
   public String description() {
     return description;
   }
+
+  /**
+   * Returns the state after a scheduled deletion is cancelled: the former one, or disabled if that
+   * is unknown.
+   */
+  public KeyState withoutDeletion(Optional<KeyState> formerState) {
+    return this == ENABLED || (this == PENDING_DELETION && formerState.equals(Optional.of(ENABLED)))
+        ? ENABLED
+        : DISABLED;
+  }
 }

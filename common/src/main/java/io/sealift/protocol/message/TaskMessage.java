@@ -135,6 +135,8 @@ public sealed interface TaskMessage {
    * @param deletionDays only for {@code SCHEDULE_DELETION}: 7 to 366 days
    * @param rotationSeconds only for {@code CREATE} and {@code SET_ROTATION}: time between two
    *     automatic rotations; absent for none
+   * @param enable only for {@code CANCEL_DELETION}: true to enable the key, whatever its former
+   *     state was
    */
   record ChangeKey(
       TaskHeader head,
@@ -143,8 +145,30 @@ public sealed interface TaskMessage {
       AccountId account,
       String description,
       Optional<Integer> deletionDays,
-      Optional<Long> rotationSeconds)
-      implements TaskMessage {}
+      Optional<Long> rotationSeconds,
+      Optional<Boolean> enable)
+      implements TaskMessage {
+    /** Creates a task after which a cancelled deletion restores the key's former state. */
+    @SuppressWarnings("checkstyle:ParameterNumber") // The record's components.
+    public ChangeKey(
+        TaskHeader head,
+        KeyAction action,
+        KeyId keyId,
+        AccountId account,
+        String description,
+        Optional<Integer> deletionDays,
+        Optional<Long> rotationSeconds) {
+      this(
+          head,
+          action,
+          keyId,
+          account,
+          description,
+          deletionDays,
+          rotationSeconds,
+          Optional.empty());
+    }
+  }
 
   /**
    * Report all keys of the key service and all snapshots in the region's store, in the order of

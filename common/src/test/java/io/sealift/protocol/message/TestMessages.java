@@ -314,7 +314,8 @@ final class TestMessages {
                     Optional.empty(),
                     Optional.empty(),
                     Optional.empty(),
-                    Optional.of(acme))),
+                    Optional.of(acme),
+                    Optional.empty())),
             List.of(
                 new ViewMessage.ImageWithReaders(
                     List.of(acme), new SignedImage("{}", "c2lnbmVk")))),

@@ -2,6 +2,7 @@ package io.sealift.coordinator.command;
 
 import io.sealift.coordinator.state.ExtendedImageAttributes.Traits;
 import io.sealift.model.ImageId;
+import io.sealift.model.KeyId;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -39,8 +40,19 @@ public sealed interface CatalogCommand extends Command {
    * Adds a hold, which protects an image from deletion while a linked disk reads it. The command is
    * idempotent. Outcome: the hold's id.
    */
-  record AddHold(ImageId imageId, UUID diskId, String host, String path, String accessKeyId)
-      implements CatalogCommand {}
+  record AddHold(
+      ImageId imageId,
+      UUID diskId,
+      String host,
+      String path,
+      String accessKeyId,
+      Optional<KeyId> passphraseKey)
+      implements CatalogCommand {
+    /** Creates the command for a disk that is not encrypted. */
+    public AddHold(ImageId imageId, UUID diskId, String host, String path, String accessKeyId) {
+      this(imageId, diskId, host, path, accessKeyId, Optional.empty());
+    }
+  }
 
   /**
    * Removes a hold. Outcome: the hold's id.

@@ -118,9 +118,19 @@ public sealed interface Command
       Optional<String> name)
       implements Command {}
 
-  /** Changes the state of a customer key, or creates a new version. Outcome: the operation's id. */
-  record ChangeKey(String keyId, KeyAction action, Optional<Integer> deletionDays)
-      implements Command {}
+  /**
+   * Changes the state of a customer key, or creates a new version. Outcome: the operation's id.
+   *
+   * @param enable true if a cancelled deletion enables the key, whatever its former state was
+   */
+  record ChangeKey(
+      String keyId, KeyAction action, Optional<Integer> deletionDays, Optional<Boolean> enable)
+      implements Command {
+    /** Creates a command after which a cancelled deletion restores the key's former state. */
+    public ChangeKey(String keyId, KeyAction action, Optional<Integer> deletionDays) {
+      this(keyId, action, deletionDays, Optional.empty());
+    }
+  }
 
   /** Changes the description of a customer key. Outcome: the operation's id. */
   record DescribeKey(String keyId, String description) implements Command {}

@@ -135,7 +135,7 @@ record ImageChecks(
     return needsPerson ? finding : finding.warning();
   }
 
-  private static String joinLimited(Stream<String> names) {
+  static String joinLimited(Stream<String> names) {
     List<String> listed = names.limit(MAX_LISTED + 1).toList();
     return listed.size() > MAX_LISTED
         ? String.join(", ", listed.subList(0, MAX_LISTED)) + " and more"

@@ -135,6 +135,7 @@ public final class ProblemMonitor implements AutoCloseable {
               ruleChecks::willReplace);
       regionJsons.forEach(region -> images.checkRegion(region, findings));
       images.checkFaultySources(findings);
+      new KeyDeletionChecks(state).check(findings);
       ruleScanner
           .next(
               state,

@@ -2,6 +2,7 @@ package io.sealift.coordinator.query;
 
 import io.sealift.coordinator.policy.KeyDisplayNames;
 import io.sealift.coordinator.policy.OperationValidator;
+import io.sealift.coordinator.policy.retention.KeyDependents;
 import io.sealift.coordinator.state.AgentTask;
 import io.sealift.coordinator.state.Hold;
 import io.sealift.coordinator.state.Image;
@@ -65,7 +66,8 @@ public final class CatalogJsonMapper {
         key.deletionAt(),
         key.rotation().flatMap(KeyRotation::intervalSeconds),
         key.rotation().flatMap(KeyRotation::nextAt),
-        key.owner());
+        key.owner(),
+        Optional.empty());
   }
 
   static SnapshotJson snapshot(ClusterState state, Snapshot snapshot, long storedBytes) {
@@ -96,6 +98,24 @@ public final class CatalogJsonMapper {
         UnusableReason.of(state, snapshot)
             .map(cause -> cause.status().name())
             .orElse(snapshot.status().name()));
+  }
+
+  /**
+   * Returns the key with the VM disks that need it. A region's own key cannot be deleted, and lists
+   * none.
+   */
+  static KeyJson keyWithVmDisks(ClusterState state, RegionKey key) {
+    return key(state, key)
+        .withVmDisks(
+            key.description()
+                .owner()
+                .map(_ ->
+                    new KeyDependents(state, key.description().keyId())
+                        .vmDisks().stream()
+                            .map(hold ->
+                                new KeyJson.VmDisk(
+                                    hold.imageId(), hold.holdId(), hold.host(), hold.path()))
+                            .toList()));
   }
 
   static ImageHold hold(Hold hold) {

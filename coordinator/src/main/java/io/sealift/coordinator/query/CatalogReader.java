@@ -121,7 +121,7 @@ public record CatalogReader(ProgressAggregator progress, LiveAgents agents) {
     return state
         .key(id)
         .filter(key -> key.isVisibleTo(account))
-        .map(key -> CatalogJsonMapper.key(state, key));
+        .map(key -> CatalogJsonMapper.keyWithVmDisks(state, key));
   }
 
   public Optional<OperationJson> operation(

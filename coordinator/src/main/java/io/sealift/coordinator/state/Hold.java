@@ -2,12 +2,14 @@ package io.sealift.coordinator.state;
 
 import io.sealift.model.AccountId;
 import io.sealift.model.ImageId;
+import io.sealift.model.KeyId;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.message.UntrustedText;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Stream;
 
@@ -17,6 +19,8 @@ import java.util.stream.Stream;
  *
  * @param host the machine that stores the linked disk at {@code path}, as reported by the client
  * @param accessKeys the access key that added the hold, and any keys that have replaced that key
+ * @param passphraseKey the encryption key that wraps the linked disk's passphrase, as reported by
+ *     the client
  */
 @RecordBuilder
 public record Hold(
@@ -28,7 +32,8 @@ public record Hold(
     String host,
     String path,
     Instant createdAt,
-    List<String> accessKeys)
+    List<String> accessKeys,
+    Optional<KeyId> passphraseKey)
     implements Entity, HoldBuilder.With {
   public static final String KIND = "hold/";
 

@@ -9,6 +9,8 @@ import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotId;
 import io.sealift.model.TraceParent;
 import io.sealift.protocol.api.OperationState;
+import io.sealift.protocol.message.KeyDescription;
+import io.sealift.protocol.message.KeyState;
 import io.sealift.protocol.message.TaskMessage.KeyAction;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Instant;
@@ -106,14 +108,42 @@ public record Operation(
   @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "kind")
   public sealed interface Kind {}
 
-  /** An operation that creates or changes an encryption key in a region's key service. */
+  /**
+   * An operation that creates or changes an encryption key in a region's key service.
+   *
+   * @param enable true if a cancelled deletion enables the key, whatever its former state was
+   */
   public record KeyChange(
       KeyAction action,
       KeyId keyId,
       String description,
       Optional<Integer> deletionDays,
-      Optional<Long> rotationSeconds)
-      implements Kind {}
+      Optional<Long> rotationSeconds,
+      Optional<Boolean> enable)
+      implements Kind {
+    public KeyChange(
+        KeyAction action,
+        KeyId keyId,
+        String description,
+        Optional<Integer> deletionDays,
+        Optional<Long> rotationSeconds) {
+      this(action, keyId, description, deletionDays, rotationSeconds, Optional.empty());
+    }
+
+    /** Returns the state that an existing key will have once its region has made this change. */
+    public KeyState stateAfter(KeyDescription key) {
+      return switch (action) {
+        case CREATE, ENABLE -> KeyState.ENABLED;
+        case DISABLE -> KeyState.DISABLED;
+        case SCHEDULE_DELETION -> KeyState.PENDING_DELETION;
+        case CANCEL_DELETION ->
+            enable.orElse(false) && key.state() == KeyState.PENDING_DELETION
+                ? KeyState.ENABLED
+                : key.stateWithoutDeletion();
+        case ROTATE, SET_ROTATION, DESCRIBE -> key.state();
+      };
+    }
+  }
 
   /**
    * An operation that decrypts and checks every block of an image.

@@ -85,6 +85,7 @@ public record RegionKey(
             .state(KeyState.PENDING_DELETION)
             .description("")
             .deletionAt(Optional.of(deletedAt))
+            .formerState(Optional.empty())
             .revision(revision)
             .build(),
         List.of(),

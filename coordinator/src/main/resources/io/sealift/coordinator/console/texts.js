@@ -68,7 +68,7 @@ const texts = {
   'remedy.enable.done': 'The key is enabled.',
   'remedy.keep': 'Keep key',
   'remedy.keep.of': 'Cancel the deletion of the key “{name}”?',
-  'remedy.keep.what': 'The key stays, and so does everything that is encrypted with it.',
+  'remedy.keep.what': 'The key stays, and so does everything that is encrypted with it. If it was disabled before, it stays disabled.',
   'remedy.keep.done': 'The key will not be deleted.',
   'remedy.logs': 'Show checks and log',
   'remedy.hub': 'Choose a hub',

@@ -101,7 +101,8 @@ final class DocumentedErrorsTest {
             "pve1",
             "/vm1",
             held.createdAt(),
-            List.of()));
+            List.of(),
+            Optional.empty()));
     Image many = cluster.image("many", ALICE, ImageStatus.AVAILABLE, KeyReference.DEFAULT, "many");
     cluster.put(withDisks(many, 6));
     cluster.put(new RegionKey(key("key-3", KeyState.DISABLED, 1)));

@@ -183,6 +183,22 @@ public abstract class KmsContract extends KeyWrapperContract {
   }
 
   @Test
+  void aDisabledKeyStaysDisabledWhenItsDeletionIsCancelled() throws KmsException {
+    Kms kms = kms();
+    create(kms, KEY, OWNER);
+    change(kms, KeyAction.DISABLE, OWNER);
+    change(kms, KeyAction.SCHEDULE_DELETION, OWNER);
+    KeyDescription scheduledAgain = change(kms, KeyAction.SCHEDULE_DELETION, OWNER);
+
+    KeyDescription cancelled = change(kms, KeyAction.CANCEL_DELETION, OWNER);
+
+    assertThat(scheduledAgain.formerState()).contains(KeyState.DISABLED);
+    assertThat(cancelled.state()).isEqualTo(KeyState.DISABLED);
+    assertThat(cancelled.deletionAt()).isEmpty();
+    assertRefused(FailureCode.KEY_DISABLED, () -> kms.generateDataKey(CUSTOMER, OWNER, CONTEXT));
+  }
+
+  @Test
   void everyChangeMayBeRepeated() throws KmsException {
     Kms kms = kms();
     for (KeyAction action :

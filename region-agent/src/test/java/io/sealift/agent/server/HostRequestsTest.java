@@ -275,6 +275,7 @@ class HostRequestsTest {
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),
-        Optional.of(owner));
+        Optional.of(owner),
+        Optional.empty());
   }
 }

@@ -8,6 +8,7 @@ import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
 import io.sealift.client.site.SiteRequestRouter;
+import io.sealift.protocol.api.KeyApi;
 import io.sealift.protocol.api.KeyJson;
 import io.sealift.protocol.api.SnapshotJson;
 import io.sealift.protocol.api.VersionApi.ImageFound;
@@ -58,7 +59,9 @@ public final class ResourceShowCommand extends ClientCommand {
    */
   private Record find(ApiClient client) throws IOException, InterruptedException, CommandFailure {
     try {
-      return argument.find(client, kind).answer();
+      Record found = argument.find(client, kind).answer();
+      // A key's name is resolved through the list of keys, which has no VM disks.
+      return found instanceof KeyJson key ? client.call(KeyApi.GET_KEY.of(key.keyId())) : found;
     } catch (CommandFailure e) {
       if (kind != ResourceResolver.Kind.IMAGE || e.exitCode() != ExitCode.NOT_FOUND) {
         throw e;

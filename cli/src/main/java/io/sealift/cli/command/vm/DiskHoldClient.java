@@ -22,7 +22,11 @@ record DiskHoldClient(ApiClient client) {
   HoldAdded add(VmDiskFile disk) throws IOException, InterruptedException {
     return client.call(
         ImageHoldApi.ADD_HOLD.of(disk.content().imageId()),
-        new NewHold(disk.content().diskId().toString(), host(), disk.realPath().toString()));
+        new NewHold(
+            disk.content().diskId().toString(),
+            host(),
+            disk.realPath().toString(),
+            disk.content().wrapped().map(key -> key.wrappedKey().keyId())));
   }
 
   /**

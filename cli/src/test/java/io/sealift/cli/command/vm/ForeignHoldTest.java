@@ -11,6 +11,7 @@ import io.sealift.protocol.api.ImageHoldApi;
 import io.sealift.security.signature.AccessKey;
 import java.net.URI;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
@@ -27,7 +28,8 @@ class ForeignHoldTest extends WithCoordinator {
     ApiClient client =
         new ApiClient(
             new ClientSettings(URI.create(proxy.endpoint() + "/"), host), Duration.ofMinutes(1));
-    ImageHoldApi.NewHold hold = new ImageHoldApi.NewHold(new UUID(0, 1).toString(), "pve1", path);
+    ImageHoldApi.NewHold hold =
+        new ImageHoldApi.NewHold(new UUID(0, 1).toString(), "pve1", path, Optional.empty());
     return "disk detach --image %s --hold %s"
         .formatted(image, client.call(ImageHoldApi.ADD_HOLD.of(image), hold).holdId());
   }

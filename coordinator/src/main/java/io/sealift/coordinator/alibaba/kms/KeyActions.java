@@ -188,8 +188,10 @@ record KeyActions(KmsActionContext context) {
           "Rejected.StateModifiedFailed",
           "The state of the key does not allow the operation.");
     }
+    // KMS documents that CancelKeyDeletion enables the key, whatever its former state was.
+    Optional<Boolean> enable = pending ? Optional.of(true) : Optional.empty();
     return context
-        .executeOperation(call, new Command.ChangeKey(key.keyId().value(), action, days))
+        .executeOperation(call, new Command.ChangeKey(key.keyId().value(), action, days, enable))
         .thenApply(operation -> new ResponseFields());
   }
 }

@@ -40,7 +40,8 @@ public final class HoldsResource {
             parseDiskId(body.diskId()),
             body.host(),
             body.path(),
-            call.identity().accessKeyId()),
+            call.identity().accessKeyId(),
+            body.keyId()),
         hold -> Response.ok(new HoldAdded(hold)));
   }
 

@@ -69,6 +69,8 @@ public record KeysResource(CatalogReader catalog) {
 
   private Response keyResponse(RestCall call, KeyId id) {
     return call.read(state -> catalog.key(state, call.account(), id))
+        // The disks may belong to images outside the scope of the caller's access key.
+        .map(key -> call.identity().scope().isEmpty() ? key : key.withVmDisks(Optional.empty()))
         .map(Response::ok)
         .orElseThrow(() -> RefusedException.notFound(ID, "there is no " + id));
   }

@@ -104,7 +104,13 @@ public record KeyChangePlanner(ClusterState state, IdSource ids, Instant now) {
     }
     return new PlannedChange(
         key.region(),
-        new KeyChange(change.action(), key.keyId(), "", change.deletionDays(), Optional.empty()));
+        new KeyChange(
+            change.action(),
+            key.keyId(),
+            "",
+            change.deletionDays(),
+            Optional.empty(),
+            change.enable()));
   }
 
   /**

@@ -32,7 +32,14 @@ public record HoldDecider(DecisionContext context) implements Decider {
     for (Hold hold : Hold.on(state(), image.imageId())) {
       if (request.equals(
           new CatalogCommand.AddHold(
-              hold.imageId(), hold.diskId(), hold.host(), hold.path(), request.accessKeyId()))) {
+              hold.imageId(),
+              hold.diskId(),
+              hold.host(),
+              hold.path(),
+              request.accessKeyId(),
+              request.passphraseKey()))) {
+        changes()
+            .putIfChanged(hold.withPassphraseKey(request.passphraseKey().or(hold::passphraseKey)));
         return hold.holdId();
       }
     }
@@ -47,7 +54,8 @@ public record HoldDecider(DecisionContext context) implements Decider {
             request.host(),
             request.path(),
             now(),
-            List.of(request.accessKeyId()));
+            List.of(request.accessKeyId()),
+            request.passphraseKey());
     changes().put(hold);
     changes().emit(events().hold("added", hold));
     return hold.holdId();

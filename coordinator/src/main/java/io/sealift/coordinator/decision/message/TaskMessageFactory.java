@@ -88,7 +88,8 @@ public record TaskMessageFactory(ClusterState state, TaskTicketIssuer tickets, T
           operation.account(),
           change.description(),
           change.deletionDays(),
-          change.rotationSeconds());
+          change.rotationSeconds(),
+          change.enable());
     }
 
     if (operation.kind() instanceof Operation.Rebuild rebuild) {

@@ -47,14 +47,35 @@ public record KeyDependents(ClusterState state, KeyId key) {
   }
 
   /**
-   * Returns the holds of the linked VM disks that need the key, ordered by host and path. Other VM
-   * disks may need it too: a site wraps a disk's passphrase without the head office, and only the
-   * disk's key file stores the result.
+   * Returns those {@link #snapshotsWithoutImage} whose data no other snapshot of their account
+   * would keep.
+   */
+  public List<Snapshot> onlySnapshots() {
+    return snapshotsWithoutImage().stream()
+        .filter(snapshot ->
+            state.regions().stream()
+                .flatMap(region -> state.similarity().equalIn(snapshot.account(), region, snapshot))
+                .noneMatch(other ->
+                    other.account().equals(snapshot.account())
+                        && isRecoverable(UnusableReason.of(state, other))
+                        && !isDoomed(other.keyReference())))
+        .toList();
+  }
+
+  /**
+   * Returns the holds of the linked VM disks that read an image of the key, or whose passphrase it
+   * wraps, ordered by host and path. Other VM disks may need it too: a site wraps a disk's
+   * passphrase without the head office, and only the disk's key file stores the result.
    */
   public List<Hold> vmDisks() {
-    return allImages()
-        .filter(image -> !ImageVersions.isFailedOrLost(image))
-        .flatMap(image -> HoldValidator.holdsOn(state, image).stream())
+    Stream<Hold> readers =
+        allImages()
+            .filter(image -> !ImageVersions.isFailedOrLost(image))
+            .flatMap(image -> HoldValidator.holdsOn(state, image).stream());
+    Stream<Hold> encrypted =
+        state.key(key).flatMap(known -> known.description().owner()).stream()
+            .flatMap(owner -> state.references().holdsWrappedBy(owner, key));
+    return Stream.concat(readers, encrypted)
         .distinct()
         .sorted(Comparator.comparing(Hold::host).thenComparing(Hold::path))
         .toList();
@@ -68,13 +89,15 @@ public record KeyDependents(ClusterState state, KeyId key) {
         .distinct();
   }
 
-  /** A copy under a disabled key survives, because that key can be enabled again. */
   private boolean survives(Image copy) {
     return copy.status() == ImageStatus.AVAILABLE
-        && UnusableReason.of(state, copy)
-            .filter(reason -> reason.status() != ImageStatus.KEY_DISABLED)
-            .isEmpty()
+        && isRecoverable(UnusableReason.of(state, copy))
         && copy.disks(state).map(Snapshot::keyReference).noneMatch(this::isDoomed);
+  }
+
+  /** A copy under a disabled key survives, because that key can be enabled again. */
+  private static boolean isRecoverable(Optional<UnusableReason> reason) {
+    return reason.filter(cause -> cause.status() != ImageStatus.KEY_DISABLED).isEmpty();
   }
 
   private boolean isDoomed(KeyReference other) {

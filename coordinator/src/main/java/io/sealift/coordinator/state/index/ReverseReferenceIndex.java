@@ -4,6 +4,7 @@ import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.CopySourceOverride;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.EntityLookup;
+import io.sealift.coordinator.state.Hold;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.KeyAlias;
 import io.sealift.coordinator.state.Operation;
@@ -57,6 +58,8 @@ public final class ReverseReferenceIndex {
   private record KeysOfRegion(RegionId region) {}
 
   private record AliasesOfKey(KeyId key) {}
+
+  private record PassphrasesOfKey(AccountId account, KeyId key) {}
 
   private final EntityLookup state;
 
@@ -174,6 +177,10 @@ public final class ReverseReferenceIndex {
         }
       }
       case KeyAlias alias -> consumer.accept(new AliasesOfKey(alias.keyId()));
+      case Hold hold ->
+          hold.passphraseKey()
+              .map(key -> new PassphrasesOfKey(hold.account(), key))
+              .ifPresent(consumer);
       case null, default -> {}
     }
   }
@@ -295,6 +302,11 @@ public final class ReverseReferenceIndex {
   /** Returns all keys of a region, ordered by id. */
   public List<RegionKey> keysIn(RegionId region) {
     return referring(RegionKey.class, new KeysOfRegion(region)).toList();
+  }
+
+  /** Returns the account's holds whose linked disks have a passphrase that this key wraps. */
+  public Stream<Hold> holdsWrappedBy(AccountId account, KeyId key) {
+    return referring(Hold.class, new PassphrasesOfKey(account, key));
   }
 
   public List<KeyAlias> aliasesOf(KeyId key) {

@@ -27,6 +27,7 @@ export const about = (problems = [], test) => problems.filter((problem) => withC
 function pageOf({ code, subject, region, image }) {
   if (image) return address('versions', image.split('/').at(-1), { for: image.includes('/') ? image.split('/')[0] : '' });
   if (code === 'IMAGES_LOST' || code === 'DISKS_DAMAGED' || code === 'SOURCE_FAULTY') return address('copies', '', { region, order: 'status', for: subject.split('/')[0] });
+  if (code === 'LOSS_SCHEDULED') return address('keys', '', { region });
   if (code === 'WEBHOOK_FAILING') return address('accounts');
   return address('regions', region);
 }

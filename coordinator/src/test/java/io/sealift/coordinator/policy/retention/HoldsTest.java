@@ -186,7 +186,8 @@ class HoldsTest {
               "pve2",
               "/vm",
               cluster.now,
-              List.of("ak-pve2"));
+              List.of("ak-pve2"),
+              Optional.empty());
       cluster.state.apply(hold.key(), hold);
     }
 

@@ -91,4 +91,26 @@ class KeyDependentsTest {
 
     assertThat(dependents.vmDisks()).extracting(Hold::path).containsExactly("/vm1");
   }
+
+  @Test
+  void aLinkedDiskNeedsTheKeyOfItsPassphraseWhateverEncryptsItsImage() {
+    web.run(
+        new CatalogCommand.AddHold(original.imageId(), new UUID(0, 1), "pve1", "/vm1", "ak-host"));
+    web.run(
+        new CatalogCommand.AddHold(
+            original.imageId(), new UUID(0, 1), "pve1", "/vm1", "ak-host", Optional.of(key)));
+
+    assertThat(dependents.vmDisks()).extracting(Hold::path).containsExactly("/vm1");
+    assertThat(Hold.on(web.cluster.state, original.imageId())).hasSize(1);
+  }
+
+  @Test
+  void aSnapshotWithoutAnImageIsAnOnlyCopyOnceNoOtherSnapshotHasItsData() {
+    delete(copy, CatalogCommand.SnapshotRetention.KEEP);
+    assertThat(dependents.onlySnapshots()).isEmpty();
+
+    delete(original, CatalogCommand.SnapshotRetention.DELETE);
+
+    assertThat(dependents.onlySnapshots()).isEqualTo(dependents.snapshotsWithoutImage()).hasSize(1);
+  }
 }

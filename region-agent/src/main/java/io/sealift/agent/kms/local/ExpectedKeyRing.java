@@ -119,7 +119,8 @@ record ExpectedKeyRing(KeyRingAccepted accepted, List<KeyKnown> keys) {
   private static boolean hasSameState(LocalKey key, KeyDescription journalKey) {
     return key.revision() == journalKey.revision()
         && key.state() == journalKey.state()
-        && key.deletionAt().equals(journalKey.deletionAt());
+        && key.deletionAt().equals(journalKey.deletionAt())
+        && key.formerState().equals(journalKey.formerState());
   }
 
   /**

@@ -26,6 +26,7 @@ import java.util.Optional;
  * @param changes the ids of the latest tasks that changed the key, newest last. They detect a
  *     stalled agent that repeats an old task
  * @param revision see {@link KeyDescription#revision}
+ * @param formerState see {@link KeyDescription#formerState}
  */
 record LocalKey(
     KeyId keyId,
@@ -38,12 +39,14 @@ record LocalKey(
     Optional<Instant> deletionAt,
     Optional<KeyRotation> rotation,
     List<TaskId> changes,
-    long revision) {
+    long revision,
+    Optional<KeyState> formerState) {
   // How many task ids a key keeps to detect duplicates. Ample, because changes run one at a time.
   private static final int MAX_REMEMBERED_CHANGES = 32;
 
   LocalKey {
     changes = List.copyOf(changes);
+    formerState = state == KeyState.PENDING_DELETION ? formerState : Optional.empty();
     if (owner.isPresent() == alias.isPresent()
         || version < 1
         || version != 1 + rotation.orElse(KeyRotation.NONE).madeAt().size()
@@ -77,7 +80,8 @@ record LocalKey(
         Optional.empty(),
         Optional.empty(),
         List.of(),
-        0);
+        0,
+        Optional.empty());
   }
 
   LocalKey enabled() throws KmsException {
@@ -93,20 +97,32 @@ record LocalKey(
   LocalKey pendingDeletion(Instant deletionTime) {
     return state == KeyState.PENDING_DELETION
         ? this
-        : withState(KeyState.PENDING_DELETION, Optional.of(deletionTime));
+        : withState(KeyState.PENDING_DELETION, Optional.of(deletionTime))
+            .withRevisionAndFormerState(revision, Optional.of(state));
   }
 
   /**
    * Returns this key with the state of {@code other} if {@code other} is disabled or pending
-   * deletion, and else unchanged.
+   * deletion, and else unchanged. A cancelled deletion enables the result only if it would enable
+   * both keys.
    */
   LocalKey noMoreUsableThan(LocalKey other) {
-    return other.state == KeyState.ENABLED ? this : withState(other.state, other.deletionAt);
+    if (other.state == KeyState.ENABLED) {
+      return this;
+    }
+    return withState(other.state, other.deletionAt)
+        .withRevisionAndFormerState(
+            revision,
+            state.withoutDeletion(formerState) == KeyState.ENABLED
+                ? other.formerState
+                : Optional.of(KeyState.DISABLED));
   }
 
-  LocalKey notPendingDeletion() {
+  /** Cancels a scheduled deletion. Unless {@code enable} is set, the key gets its former state. */
+  LocalKey notPendingDeletion(boolean enable) {
     return state == KeyState.PENDING_DELETION
-        ? withState(KeyState.ENABLED, Optional.empty())
+        ? withState(
+            enable ? KeyState.ENABLED : state.withoutDeletion(formerState), Optional.empty())
         : this;
   }
 
@@ -155,7 +171,8 @@ record LocalKey(
         createdAt,
         deletionAt,
         rotation,
-        revision);
+        revision,
+        formerState);
   }
 
   private LocalKey withState(KeyState newState, Optional<Instant> newDeletionAt) {
@@ -183,10 +200,11 @@ record LocalKey(
         newDeletionAt,
         newRotation,
         newChanges,
-        revision);
+        revision,
+        formerState);
   }
 
-  private LocalKey withRevision(long newRevision) {
+  private LocalKey withRevisionAndFormerState(long newRevision, Optional<KeyState> newFormerState) {
     return new LocalKey(
         keyId,
         owner,
@@ -198,7 +216,8 @@ record LocalKey(
         deletionAt,
         rotation,
         changes,
-        newRevision);
+        newRevision,
+        newFormerState);
   }
 
   /**
@@ -220,7 +239,7 @@ record LocalKey(
                 ? Optional.empty()
                 : Optional.of(mergedRotation),
             changes)
-        .withRevision(newer.revision());
+        .withRevisionAndFormerState(newer.revision(), newer.formerState());
   }
 
   /**
@@ -293,7 +312,8 @@ record LocalKey(
     List<TaskId> recentChanges =
         allChanges.subList(
             Math.max(0, allChanges.size() - MAX_REMEMBERED_CHANGES), allChanges.size());
-    return with(state, deletionAt, description, rotation, recentChanges).withRevision(revision + 1);
+    return with(state, deletionAt, description, rotation, recentChanges)
+        .withRevisionAndFormerState(revision + 1, formerState);
   }
 
   private KmsException foreignKeyException() {

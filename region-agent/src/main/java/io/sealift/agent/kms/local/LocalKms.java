@@ -157,7 +157,7 @@ public final class LocalKms implements Kms {
                 case ENABLE -> key.enabled();
                 case DISABLE -> key.disabled();
                 case SCHEDULE_DELETION -> key.pendingDeletion(deletionAt);
-                case CANCEL_DELETION -> key.notPendingDeletion();
+                case CANCEL_DELETION -> key.notPendingDeletion(task.enable().orElse(false));
                 case ROTATE -> key.rotated(now);
                 case SET_ROTATION -> key.withRotationInterval(task.rotationSeconds(), now);
                 case DESCRIBE -> key.withDescription(task.description());

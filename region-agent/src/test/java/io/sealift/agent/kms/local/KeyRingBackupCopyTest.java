@@ -22,6 +22,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A restore of a key ring onto what the directory holds. */
 @Tag("gate")
@@ -102,6 +104,39 @@ class KeyRingBackupCopyTest {
         .isEqualTo(newest.keys().stream().map(KeyRing.Entry::material).toList());
     assertThat(restored.require(KEY).key().state()).isEqualTo(KeyState.DISABLED);
     assertThat(backup.restoreTo(place(), NOW).changes()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aMergedKeyIsEnabledByACancelledDeletionOnlyIfTheBackupHasNotDisabledIt(
+      boolean disabledInBackup) throws Exception {
+    KeyRingBackupCopy older = KeyRingBackupCopy.read(place());
+    rotate();
+    if (disabledInBackup) {
+      directory.change(ring ->
+          ring.with(
+              new KeyRing.Entry(
+                  ring.require(KEY).key().disabled().changedBy(new TaskId("t-1")),
+                  ring.require(KEY).material())));
+    }
+    KeyRingBackupCopy backup = KeyRingBackupCopy.read(place());
+    putBack(older);
+    directory.change(ring ->
+        ring.with(
+            new KeyRing.Entry(
+                ring.require(KEY).key().pendingDeletion(NOW).changedBy(new TaskId("t-2")),
+                ring.require(KEY).material())));
+
+    backup.restoreTo(place(), NOW);
+
+    assertThat(
+            new PersistentKeyRing(place(), random)
+                .read()
+                .require(KEY)
+                .key()
+                .notPendingDeletion(false)
+                .state())
+        .isEqualTo(disabledInBackup ? KeyState.DISABLED : KeyState.ENABLED);
   }
 
   @Test

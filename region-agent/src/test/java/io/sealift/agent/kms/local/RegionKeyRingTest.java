@@ -347,6 +347,72 @@ class RegionKeyRingTest {
   }
 
   @Test
+  void aRingFromABackupLearnsFromTheJournalThatTheKeyWasDisabledBeforeItsDeletion()
+      throws Exception {
+    byte[] old = backup();
+    journal(change(KeyAction.DISABLE, KEY));
+    journal(change(KeyAction.SCHEDULE_DELETION, KEY));
+
+    restore(old);
+
+    assertThat(change(KeyAction.CANCEL_DELETION, KEY).state()).isEqualTo(KeyState.DISABLED);
+  }
+
+  @Test
+  void aRingFromABackupLearnsFromTheJournalThatTheKeyWasEnabledBeforeItsDeletion()
+      throws Exception {
+    byte[] old = backup();
+    journal(change(KeyAction.SCHEDULE_DELETION, KEY));
+
+    restore(old);
+
+    assertThat(change(KeyAction.CANCEL_DELETION, KEY).state()).isEqualTo(KeyState.ENABLED);
+  }
+
+  @Test
+  void aCancelledDeletionEnablesAKeyOnlyIfRingAndJournalAgree() throws Exception {
+    KeyDescription disabled = change(KeyAction.DISABLE, KEY);
+    journal(
+        disabled
+            .with()
+            .state(KeyState.PENDING_DELETION)
+            .deletionAt(Optional.of(clock.instant().plus(Duration.ofDays(7))))
+            .formerState(Optional.of(KeyState.ENABLED))
+            .revision(disabled.revision() + 1)
+            .build());
+
+    assertThat(change(KeyAction.CANCEL_DELETION, KEY).state()).isEqualTo(KeyState.DISABLED);
+  }
+
+  @Test
+  void aKeyWhoseFormerStateIsUnknownComesBackDisabled() throws Exception {
+    journal(change(KeyAction.SCHEDULE_DELETION, KEY).withFormerState(Optional.empty()));
+
+    assertThat(change(KeyAction.CANCEL_DELETION, KEY).state()).isEqualTo(KeyState.DISABLED);
+  }
+
+  @Test
+  void aTaskCanAskToEnableAKeyThatWasDisabledBeforeItsDeletion() throws Exception {
+    journal(change(KeyAction.DISABLE, KEY));
+    journal(change(KeyAction.SCHEDULE_DELETION, KEY));
+    TaskHeader head = new TaskHeader(new TaskId("t-enable"), 1, new CopyJobId("j-1"), REGION);
+
+    KeyDescription key =
+        kms.change(
+            new TaskMessage.ChangeKey(
+                head,
+                KeyAction.CANCEL_DELETION,
+                KEY,
+                OWNER,
+                "",
+                Optional.empty(),
+                Optional.empty(),
+                Optional.of(true)));
+
+    assertThat(key.state()).isEqualTo(KeyState.ENABLED);
+  }
+
+  @Test
   void aDeletionThatOnlyAnOldJournalShowsDestroysNothing() throws Exception {
     journal(change(KeyAction.SCHEDULE_DELETION, KEY));
     change(KeyAction.CANCEL_DELETION, KEY);

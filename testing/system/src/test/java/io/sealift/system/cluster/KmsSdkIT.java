@@ -111,6 +111,7 @@ class KmsSdkIT {
         409,
         "Rejected.StateModifiedFailed",
         () -> west.cancelKeyDeletion(new CancelKeyDeletionRequest().setKeyId(id)));
+    west.disableKey(new DisableKeyRequest().setKeyId(id));
     west.scheduleKeyDeletion(
         new ScheduleKeyDeletionRequest().setKeyId(id).setPendingWindowInDays(7));
     assertThat(state(id)).isEqualTo("PendingDeletion");

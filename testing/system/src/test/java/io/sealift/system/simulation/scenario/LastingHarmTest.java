@@ -61,7 +61,8 @@ class LastingHarmTest extends CopyScenario {
   void aPullKeyCannotRemoveTheHoldOfAnother() throws Exception {
     AccessKey host = newKey(KeyPermission.PULL, Optional.empty());
     AccessKey thief = newKey(KeyPermission.PULL, Optional.empty());
-    var hold = new ImageHoldApi.NewHold(new UUID(1, 1).toString(), "pve1", "/vm1");
+    var hold =
+        new ImageHoldApi.NewHold(new UUID(1, 1).toString(), "pve1", "/vm1", Optional.empty());
     String id = office.call(host, ImageHoldApi.ADD_HOLD.of(first.value()), hold).holdId();
     var removal = ImageHoldApi.REMOVE_HOLD.of(first.value(), id);
 
