@@ -66,7 +66,6 @@ nav:
       - docs/reference/ecs-api.md
       - docs/reference/api-compatibility.md
       - docs/reference/audit-and-traces.md
-      - docs/reference/restore.md
       - docs/reference/code-map.md
       - docs/reference/command-line.md
       - docs/reference/compatibility.md
@@ -104,5 +103,6 @@ nav:
       - docs/contributing/formats-and-libraries.md
       - docs/contributing/documentation.md
       - docs/contributing/releasing.md
+      - docs/dev/restore.md
       - docs/decisions/README.md
   - CHANGELOG.md

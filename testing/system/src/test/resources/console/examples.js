@@ -137,6 +137,7 @@
     keyDeletions: [{ keyId: 'key-5t1c8v3e6n9fh2m4x7dq', region: 'eu-dublin' }],
     rules: [{ owner: 'platform', name: 'web-frontend', latest: 11, waiting: [12], keep: 2, expiring: [9, 10] }],
   };
+  const suspended = { confirmed: true, regions: [], accessKeys: restore.accessKeys, shares: [], suspendedRegions: [], rules: [], doubtful: restore.accessKeys.map(({ accessKeyId }) => accessKeyId) };
 
   const sum = (disks, field) => disks.reduce((all, each) => all + each[field], 0);
   const held = ({ region: name, disks, status, imageId, jobId, progress, keyName, statusReason, origin }) => ({ region: name, state: status, imageId, jobId, progress, keyName, reason: statusReason,
@@ -231,7 +232,7 @@
       const found = images.find(({ imageId }) => imageId === query.get('image')) || web;
       return { image: found, copies: images.filter(({ name }) => name === found.name) };
     },
-    '/v1/restore': () => (location.hash.includes('restored') ? restore : { confirmed: true }),
+    '/v1/restore': () => (location.hash.includes('restored') ? restore : location.hash.includes('suspended') ? suspended : { confirmed: true }),
     '/v1/restore/confirm': () => ({}),
     '/v1/usage': () => ({ usage: [{ accountId: 'ci', region: ZURICH, storedBytes: 470 * 2 ** 30, quotaBytes: 500 * 2 ** 30 },
       { accountId: 'platform', region: SINGAPORE, storedBytes: 310 * 2 ** 30, quotaBytes: 2 ** 40 }, { accountId: 'platform', region: ZURICH, storedBytes: 120 * 2 ** 30 }] }),

@@ -111,7 +111,8 @@ final class CommandExamples {
                   "restore /mnt/backups --recovery-key recovery.key")),
           Map.entry(
               "confirm-restore",
-              List.of("confirm-restore", "confirm-restore --yes --except ACCESS_KEY_ID")),
+              List.of(
+                  "confirm-restore", "confirm-restore --yes --enable region:shop,ACCESS_KEY_ID")),
           Map.entry("help", List.of("help image copy")));
 
   private CommandExamples() {}

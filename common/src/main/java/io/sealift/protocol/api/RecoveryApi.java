@@ -36,13 +36,19 @@ public final class RecoveryApi {
   public record AcceptKeyRing(boolean dryRun) {}
 
   /**
-   * @param except the access keys and shares that must not become valid again, each named by its
-   *     {@code accessKeyId} or {@code share} value in the restore's status
-   * @param onlyRegions true readmits only the suspended regions, and keeps access keys and shares
-   *     suspended. Confirm again without this flag after those regions have reported, because they
-   *     may know of revocations that the backup lacks
+   * @param except the suspended rights to withdraw, each named by its {@code accessKeyId} or {@code
+   *     share} value in the restore's status, or as {@code region:NAME}
+   * @param onlyRegions true enables only the named regions, and leaves the restore unconfirmed.
+   *     Confirm again without this flag after those regions have reported, because they may know of
+   *     revocations that the backup lacks
+   * @param enable the suspended rights that work again, named as in {@code except}. {@code regions}
+   *     names all regions, and {@code all} every right. A right that has been revoked stays revoked
    */
-  public record Confirmation(Optional<List<String>> except, Optional<Boolean> onlyRegions) {}
+  public record Confirmation(
+      Optional<List<String>> except, Optional<Boolean> onlyRegions, Optional<List<String>> enable) {
+    public static final String ALL = "all";
+    public static final String REGIONS = "regions";
+  }
 
   private RecoveryApi() {}
 }

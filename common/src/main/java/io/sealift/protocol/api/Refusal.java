@@ -23,7 +23,7 @@ public record Refusal(
     /** The sender is unknown, or the signature is wrong. */
     UNAUTHENTICATED,
     /**
-     * The access key is valid, but suspended until an administrator confirms the cluster's restore.
+     * The access key is valid, but a restore has suspended it until an administrator enables it.
      */
     SUSPENDED,
     /** A limit or policy forbids the request. */

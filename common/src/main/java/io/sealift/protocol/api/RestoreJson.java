@@ -15,8 +15,8 @@ import java.util.Optional;
  * @param restoredAt absent if no restore is unfinished
  * @param loss how the head office has noticed that it has lost decisions; absent after the restore
  *     of a backup
- * @param confirmed false while access keys and shares are suspended, and replication rules neither
- *     release nor delete versions
+ * @param confirmed false while replication rules neither release nor delete versions. Rights can
+ *     stay suspended after the confirmation
  * @param accessKeys the suspended access keys
  * @param shares the suspended shares
  * @param suspendedRegions added regions that may have been removed after the backup; {@code
@@ -24,7 +24,8 @@ import java.util.Optional;
  * @param keyChanges the changes of keys that were unfinished in the backup, and may never be made
  * @param recovered the revocations that the head office had lost, and that sites have proved
  * @param doubtful the suspended rights and the replication rules ({@code OWNER/NAME}) that may have
- *     lost a revocation, because a site has not reported yet or has not kept its revocations
+ *     lost a revocation, because a site has not reported yet or has not kept its revocations. Such
+ *     a right stays suspended until a confirmation names it
  * @param returned the versions that the sites' stores have, and that the journal had lost or had
  *     deleted; empty after the confirmation
  * @param keyDeletions the encryption keys whose deletion is scheduled. Each stays for at least
@@ -91,10 +92,7 @@ public record RestoreJson(
   public record RegionComparison(
       RegionId region, boolean compared, Optional<OperationJson> operation) {}
 
-  /**
-   * An access key that was enabled in the restored backup, and is suspended until an administrator
-   * confirms it.
-   */
+  /** An access key that was enabled in the restored backup, and is suspended. */
   public record SuspendedAccessKey(
       String accessKeyId,
       AccountId accountId,
@@ -104,7 +102,7 @@ public record RestoreJson(
       Optional<String> description) {}
 
   /**
-   * A share from a restored backup, which is suspended until an administrator confirms it.
+   * A share from a restored backup, which is suspended.
    *
    * @param share the identifier with which to confirm the share: {@code IMAGE:ACCOUNT}
    * @param name the name of the image, or a version as {@code web:7}

@@ -306,7 +306,9 @@ public final class MetricNames {
   @MetricDescription(
       kind = GAUGE,
       tags = "step",
-      meaning = "Open steps after a restore: the comparison of each region, and the confirmation.")
+      meaning =
+          "Open steps after a restore: each region's comparison, the confirmation, and each"
+              + " suspended right.")
   public static final String RESTORE_PENDING = "sealift.restore.pending";
 
   @MetricDescription(

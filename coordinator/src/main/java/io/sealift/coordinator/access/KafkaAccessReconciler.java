@@ -3,6 +3,7 @@ package io.sealift.coordinator.access;
 import io.sealift.coordinator.engine.KafkaClients;
 import io.sealift.coordinator.query.ClusterStateReplica;
 import io.sealift.coordinator.state.Region;
+import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.SuspendedRight;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.RegionId;
@@ -59,14 +60,16 @@ public final class KafkaAccessReconciler implements KafkaAccessProvisioner, Auto
   private final ClusterStateReplica replica;
   private final RegionRemovalMarkers removalMarkers;
   private final Worker worker;
-  private DesiredAccess applied = new DesiredAccess(List.of(), Map.of());
+  private DesiredAccess applied = new DesiredAccess(List.of(), Map.of(), true);
 
   /**
    * The regions and Kafka users that should have ACLs, according to the journal.
    *
    * @param users the Kafka users of the regions that are neither removed nor suspended
+   * @param keepsSuspended whether suspended regions keep the ACLs that they have
    */
-  private record DesiredAccess(List<Region> regions, Map<RegionId, String> users) {}
+  private record DesiredAccess(
+      List<Region> regions, Map<RegionId, String> users, boolean keepsSuspended) {}
 
   private interface AdminCall<T> {
     T run() throws IOException, InterruptedException;
@@ -181,7 +184,10 @@ public final class KafkaAccessReconciler implements KafkaAccessProvisioner, Auto
       // Revoke all agent users that the journal does not list. Kafka may have such users after a
       // restore.
       Set<String> revoked = new HashSet<>(admin.get().agentPrincipals());
-      desired.regions().forEach(region -> revoked.remove(region.principal()));
+      desired.regions().stream()
+          .filter(
+              region -> desired.keepsSuspended() || desired.users().containsKey(region.region()))
+          .forEach(region -> revoked.remove(region.principal()));
       removalMarkers.read().forEach(region -> revoked.add(region.principal()));
       admin.get().revoke(revoked::contains);
       Map<RegionId, String> users = new TreeMap<>(desired.users());
@@ -199,7 +205,8 @@ public final class KafkaAccessReconciler implements KafkaAccessProvisioner, Auto
             .filter(region ->
                 !region.isRemoved()
                     && !SuspendedRight.SuspendedRegion.isSet(state, region.region()))
-            .collect(Collectors.toMap(Region::region, Region::principal)));
+            .collect(Collectors.toMap(Region::region, Region::principal)),
+        Restore.isUnconfirmed(state));
   }
 
   /**

@@ -51,8 +51,8 @@ final class CredentialLookup {
           status == Status.SUSPENDED
               ? new RefusedException(RefusalReason.SUSPENDED_ACCESS_KEY, field)
                   .remedy(
-                      "an administrator must log in with the coordinator's new"
-                          + " administrator.env, and run",
+                      "to enable it, an administrator logs in with the coordinator's new"
+                          + " administrator.env, and runs",
                       "confirm-restore")
               : new RefusedException(RefusalReason.DISABLED_ACCESS_KEY, field));
     }

@@ -165,21 +165,23 @@ public sealed interface Command
   record AcceptStore(String region) implements Command {}
 
   /**
-   * Lets the access keys and shares of a restored backup work again. Only for administrators.
+   * Confirms a restore, and decides the suspended rights that it names. Only for administrators.
    * Outcome: the time of the restore.
    *
-   * @param except the names of the suspended rights that stay withdrawn
-   * @param onlyRegions true to readmit only the suspended regions, and keep access keys and shares
-   *     suspended
+   * @param except the names of the suspended rights to withdraw
+   * @param onlyRegions true to enable only the named regions, and leave the restore unconfirmed
+   * @param enable the names of the suspended rights that work again
    */
-  record ConfirmRestore(List<String> except, Optional<Boolean> onlyRegions) implements Command {
+  record ConfirmRestore(
+      List<String> except, Optional<Boolean> onlyRegions, Optional<List<String>> enable)
+      implements Command {
     public ConfirmRestore {
       except = List.copyOf(except);
     }
 
-    /** Creates a command that confirms the whole restore: regions, access keys and shares. */
+    /** Creates a confirmation that enables no doubtful right. */
     public ConfirmRestore(List<String> except) {
-      this(except, Optional.empty());
+      this(except, Optional.empty(), Optional.empty());
     }
   }
 

@@ -13,6 +13,7 @@ import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.RegionRateLimit;
 import io.sealift.coordinator.state.RegionSettings;
 import io.sealift.coordinator.state.Restore;
+import io.sealift.coordinator.state.SuspendedRight;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetId;
 import io.sealift.coordinator.state.TargetState;
@@ -93,6 +94,7 @@ final class TaskDispatcher implements Decider {
   private List<TargetId> startableTargets() {
     return state().queue().next(policy().runningPerAccountAndRegion()).stream()
         .filter(id -> !Restore.awaitsComparison(state(), id.region()))
+        .filter(id -> !SuspendedRight.SuspendedRegion.isSet(state(), id.region()))
         .toList();
   }
 

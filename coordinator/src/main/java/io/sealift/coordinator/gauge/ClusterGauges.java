@@ -9,6 +9,7 @@ import io.sealift.coordinator.query.ClusterStateReplica;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.RegionTraffic;
 import io.sealift.coordinator.state.Restore;
+import io.sealift.coordinator.state.SuspendedRight;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetState;
 import io.sealift.coordinator.state.UnconfirmedImageName;
@@ -165,6 +166,8 @@ public final class ClusterGauges {
     boolean unconfirmed = UnconfirmedImageName.waitingSince(state).isPresent();
     gauges.count(MetricNames.RESTORE_PENDING, Tags.of("step", "comparison"), awaitingComparison);
     gauges.flag(MetricNames.RESTORE_PENDING, Tags.of("step", "confirmation"), unconfirmed);
+    gauges.count(
+        MetricNames.RESTORE_PENDING, Tags.of("step", "rights"), SuspendedRight.all(state).size());
   }
 
   private void addBackup(BackupApi.MachineBackupJson backup, Instant now) {

@@ -29,6 +29,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -124,7 +125,7 @@ final class ClusterChecks {
         state.regions().stream()
             .anyMatch(region -> SuspendedRight.SuspendedRegion.isSet(state, region));
     return areSuspended
-        ? "They get access again when an administrator confirms the restore."
+        ? "They get access again when an administrator enables them with confirm-restore."
         : "They fell silent together, so check the head office's link, and its firewall."
             + directPortAdvice(
                 links,
@@ -170,6 +171,8 @@ final class ClusterChecks {
               .detail(message)
               .since(unconfirmed.get())
               .remedy(Remedy.of("to review and confirm them", "confirm-restore")));
+    } else {
+      checkSuspendedRights(SuspendedRight.all(state), findings);
     }
     List<String> awaitingComparison =
         state.regions().stream()
@@ -192,6 +195,30 @@ final class ClusterChecks {
           region -> finding.causedBy(RootCauseAnalysis.outageOf(new RegionId(region))));
       findings.add(finding);
     }
+  }
+
+  private static void checkSuspendedRights(
+      List<SuspendedRight> rights, List<ProblemFinding> findings) {
+    if (rights.isEmpty()) {
+      return;
+    }
+    ProblemFinding finding =
+        new ProblemFinding(
+                ProblemCode.RIGHTS_SUSPENDED, CLUSTER, "Rights stay suspended after a restore")
+            .detail(
+                "These may have been withdrawn after the backup, so they do not work: %s."
+                    .formatted(ShortList.of(rights.stream().map(SuspendedRight::name).toList())))
+            .remedy(Remedy.of("to enable or withdraw them", "confirm-restore"));
+    // A suspended region holds up releases.
+    boolean hasRegion = rights.stream().anyMatch(SuspendedRight.SuspendedRegion.class::isInstance);
+    findings.add(hasRegion ? finding : finding.warning());
+  }
+
+  /** Matches the problem that reports the region's suspension, if a restore has suspended it. */
+  static Predicate<ProblemFinding> suspensionOf(ClusterState state, RegionId region) {
+    return SuspendedRight.SuspendedRegion.isSet(state, region)
+        ? RootCauseAnalysis.any(ProblemCode.RIGHTS_SUSPENDED)
+        : RootCauseAnalysis.NONE;
   }
 
   static void checkWebhooks(ClusterState state, List<ProblemFinding> findings) {

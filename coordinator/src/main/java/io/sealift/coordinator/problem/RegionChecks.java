@@ -136,6 +136,7 @@ record RegionChecks(
                     ProblemCode.PROGRAM_TOO_NEW,
                     ProblemCode.STORE_UNKNOWN)
                 .or(ProblemFinding::cutsOffAll)
+                .or(ClusterChecks.suspensionOf(state, region.region()))
                 .or(
                     Restore.isUnconfirmed(state)
                         ? RootCauseAnalysis.any(ProblemCode.RESTORE_UNCONFIRMED)
@@ -205,7 +206,9 @@ record RegionChecks(
             .tentative(contact == SiteContact.RECONNECTING || contact == SiteContact.ONLINE)
             .detail("If only its link is down, its hosts still read." + portAdvice)
             .causedBy(cause ->
-                cause.cutsOff(id) || (contact == SiteContact.UNKNOWN && widerOutage.test(cause)))
+                cause.cutsOff(id)
+                    || ClusterChecks.suspensionOf(state, id).test(cause)
+                    || (contact == SiteContact.UNKNOWN && widerOutage.test(cause)))
             .textUnderCause(cause ->
                 Optional.of(
                     cause.isIn(id)

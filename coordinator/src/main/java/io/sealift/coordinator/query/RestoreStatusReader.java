@@ -1,5 +1,6 @@
 package io.sealift.coordinator.query;
 
+import io.sealift.coordinator.policy.account.RevocationEvidence;
 import io.sealift.coordinator.policy.retention.HoldValidator;
 import io.sealift.coordinator.policy.retention.RetainedVersions;
 import io.sealift.coordinator.state.AccessScope;
@@ -31,7 +32,6 @@ import io.sealift.protocol.api.RestoreJson.SuspendedAccessKey;
 import io.sealift.protocol.api.RestoreJson.SuspendedShare;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -85,11 +85,7 @@ public record RestoreStatusReader(ClusterState state) {
                 .flatMap(revocations -> revocations.recovered(state))
                 .map(RestoreStatusReader::recoveredRevocation)
                 .toList()),
-        Optional.of(
-            restore
-                .filter(lastRestore -> !lastRestore.confirmed())
-                .map(this::unprovedRightsAndRules)
-                .orElse(List.of())),
+        Optional.of(doubtfulRightsAndRules()),
         Optional.of(waitingSince.isPresent() ? returnedVersions() : List.of()),
         Optional.of(Restore.isUnconfirmed(state) ? keyDeletions() : List.of()));
   }
@@ -152,47 +148,16 @@ public record RestoreStatusReader(ClusterState state) {
     return new RestoreJson.RecoveredRevocation(kind, recovery.subject(), recovery.provedBy());
   }
 
-  private List<String> unprovedRightsAndRules(Restore restore) {
+  private List<String> doubtfulRightsAndRules() {
+    RevocationEvidence evidence = new RevocationEvidence(state);
     return Stream.concat(
             SuspendedRight.all(state).stream()
-                .filter(right -> !isProved(restore, right))
+                .filter(right -> !evidence.clears(right))
                 .map(SuspendedRight::name),
             state.names().withRules().stream()
-                .filter(name -> !isProved(restore, Optional.of(name)))
+                .filter(name -> Restore.isUnconfirmed(state) && !evidence.isComplete(name))
                 .map(ImageNameId::toString))
         .toList();
-  }
-
-  /**
-   * Whether the sites' revocation lists prove that a suspended access key or share was not revoked
-   * after the backup. Always false for a suspended region, because sites do not record the removal
-   * of other regions.
-   */
-  private boolean isProved(Restore restore, SuspendedRight right) {
-    return right instanceof SuspendedRight.SuspendedShare suspendedShare
-        ? isProved(restore, Optional.of(suspendedShare.share().name(state)))
-        : right instanceof SuspendedRight.AccessKey && isProved(restore, Optional.empty());
-  }
-
-  /**
-   * Whether a list of {@link Revocations} is known to be complete after the restore: enough sites
-   * have sent their copies of it, and its size limit has evicted no entry.
-   *
-   * @param name the image name for which to check the revoked shares and builds; empty to check the
-   *     revoked access keys
-   */
-  private boolean isProved(Restore restore, Optional<ImageNameId> name) {
-    Collection<RegionId> holders =
-        name.isEmpty()
-            ? state.regions()
-            : state
-                .names()
-                .coveredBy(Share.Subject.of(name.get()))
-                .flatMap(id -> state.image(id).stream())
-                .map(Image::region)
-                .distinct()
-                .toList();
-    return restore.hasQuorum(holders) && !Revocations.of(state, name).mayHaveEvictedEntries();
   }
 
   private static SuspendedShare share(

@@ -24,6 +24,7 @@ import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.Revocations;
 import io.sealift.coordinator.state.Share;
 import io.sealift.coordinator.state.Snapshot;
+import io.sealift.coordinator.state.SuspendedRight;
 import io.sealift.coordinator.state.UnreadableSnapshotsMarker;
 import io.sealift.coordinator.state.UnusableReason;
 import io.sealift.coordinator.state.Version;
@@ -91,6 +92,9 @@ final class SiteViewProjector {
   static Optional<String> whyWithheld(ClusterState state, RegionId region) {
     if (Restore.isUnconfirmed(state)) {
       return Optional.of("the restore is not confirmed");
+    }
+    if (SuspendedRight.SuspendedRegion.isSet(state, region)) {
+      return Optional.of("a restore has suspended the region");
     }
     if (Restore.awaitsComparison(state, region)) {
       return Optional.of(Restore.AWAITING_COMPARISON_MESSAGE);

@@ -6,7 +6,6 @@ import io.sealift.model.digest.Hashes;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
-import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -18,7 +17,7 @@ import java.util.stream.Stream;
  *
  * @param at the time of the restore
  * @param compared the regions that were compared with their stores and key rings since then
- * @param confirmed whether an administrator has confirmed the access keys and shares
+ * @param confirmed whether an administrator has confirmed the restore
  * @param highestVersion the highest version number of any image in the backup; 0 if there is none
  * @param loss one sentence for users, present if the head office has detected that journal records
  *     were lost
@@ -41,12 +40,6 @@ public record Restore(
    */
   public static final String AWAITING_COMPARISON_MESSAGE =
       "the region has not reported its images since the restore";
-
-  /**
-   * The minimum number of regions that must send their revocation lists before the lists count as
-   * complete. A quorum of three tolerates one region with lost data plus one dishonest region.
-   */
-  private static final int QUORUM = 3;
 
   public Restore {
     compared = List.copyOf(compared);
@@ -108,17 +101,6 @@ public record Restore(
             Stream.concat(witnesses.orElse(List.of()).stream(), Stream.of(region))
                 .distinct()
                 .toList()));
-  }
-
-  /**
-   * Whether the revocation lists from these regions can be treated as complete. A single site may
-   * send an outdated list, so all of the regions must have sent theirs, and there must be at least
-   * {@link #QUORUM} regions.
-   */
-  public boolean hasQuorum(Collection<RegionId> regions) {
-    return regions.size() >= QUORUM
-        && compared.containsAll(regions)
-        && witnesses.orElse(List.of()).containsAll(regions);
   }
 
   /**

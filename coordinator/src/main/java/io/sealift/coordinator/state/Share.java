@@ -77,7 +77,7 @@ public record Share(String id, Subject subject, AccountId account, Instant since
 
   /**
    * Returns the shares of an image, or of a name and its versions, including shares that are
-   * suspended until a restore is confirmed.
+   * suspended by a restore.
    */
   public static List<Share> withSuspended(EntityLookup state, Subject subject) {
     return Stream.concat(

@@ -3,11 +3,13 @@ package io.sealift.coordinator.state;
 import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.sealift.model.AccountId;
 import io.sealift.model.RegionId;
+import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * An access key, share or region that was restored from a backup. It may have been revoked after
- * the backup, so it does not work until an administrator confirms the restore.
+ * the backup, so it does not work until an administrator names it, or the sites' lists clear it.
  */
 public sealed interface SuspendedRight extends Entity {
   String KIND = "suspended/";
@@ -27,11 +29,17 @@ public sealed interface SuspendedRight extends Entity {
   }
 
   /**
-   * An access key that was enabled in the backup. The key is stored as disabled until the restore
-   * is confirmed.
+   * An access key that was enabled in the backup. The key is stored as disabled meanwhile.
+   *
+   * @param since the time of the restore that has suspended it; without one, no list clears it
    */
   @JsonTypeName("suspended-access-key")
-  record AccessKey(AccountId account, String accessKeyId) implements SuspendedRight {
+  record AccessKey(AccountId account, String accessKeyId, Optional<Instant> since)
+      implements SuspendedRight {
+    public AccessKey(AccountId account, String accessKeyId) {
+      this(account, accessKeyId, Optional.empty());
+    }
+
     @Override
     public String key() {
       return key(accessKeyId);
@@ -48,11 +56,20 @@ public sealed interface SuspendedRight extends Entity {
   }
 
   /**
-   * A suspended share. It is stored in place of the {@link Share} record until the restore is
-   * confirmed.
+   * A suspended share. It is stored in place of the {@link Share} record.
+   *
+   * @param since the time of the restore that has suspended it; without one, no list clears it
    */
   @JsonTypeName("suspended-share")
-  record SuspendedShare(Share share) implements SuspendedRight {
+  record SuspendedShare(Share share, Optional<Instant> since) implements SuspendedRight {
+    public SuspendedShare(Share share) {
+      this(share, Optional.empty());
+    }
+
+    public static String nameOf(Share share) {
+      return share.subject() + ":" + share.account();
+    }
+
     @Override
     public String key() {
       return KIND + share.key();
@@ -65,14 +82,14 @@ public sealed interface SuspendedRight extends Entity {
 
     @Override
     public String name() {
-      return share.subject() + ":" + share.account();
+      return nameOf(share);
     }
   }
 
   /**
-   * A region from the backup that an administrator had added, and might have removed since. Until
-   * the restore is confirmed, no Kafka ACLs are created for its agents, so a removed region does
-   * not regain access.
+   * A region from the backup that an administrator had added, and might have removed since. It gets
+   * no view, no new copy and no new Kafka ACLs. ACLs that have survived stay until the
+   * confirmation, so that the site can send its lists.
    */
   @JsonTypeName("suspended-region")
   record SuspendedRegion(RegionId region) implements SuspendedRight {

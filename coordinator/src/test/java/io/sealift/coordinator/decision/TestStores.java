@@ -3,6 +3,7 @@ package io.sealift.coordinator.decision;
 import static io.sealift.coordinator.TestCommands.submitImport;
 
 import io.sealift.coordinator.TestCommands;
+import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.SnapshotRepairCommand;
 import io.sealift.coordinator.decision.batch.BatchChanges;
 import io.sealift.coordinator.decision.lifecycle.SnapshotHealthUpdater;
@@ -242,5 +243,11 @@ public final class TestStores {
     records
         .records(new Account.StoredAccessKey("ak-new", "sealed", true), cluster.now)
         .forEach((key, entity) -> cluster.state.apply(key, entity.orElse(null)));
+  }
+
+  /** Returns a confirmation that enables all suspended rights but these. */
+  public static Command.ConfirmRestore enablingAll(String... except) {
+    return new Command.ConfirmRestore(
+        List.of(except), Optional.empty(), Optional.of(List.of("all")));
   }
 }

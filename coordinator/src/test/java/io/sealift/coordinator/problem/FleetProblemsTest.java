@@ -240,7 +240,7 @@ final class FleetProblemsTest extends ProblemsFixture {
     during(5);
 
     assertThat(problem(ALICE_KEY, ProblemCode.HEAD_OFFICE_CUT_OFF).path("detail").asText())
-        .contains("confirms the restore")
+        .contains("confirm-restore")
         .doesNotContain("firewall");
   }
 

@@ -6,21 +6,17 @@ import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.model.RegionId;
 import io.sealift.model.ShortList;
-import io.sealift.protocol.api.AccessScopeJson;
 import io.sealift.protocol.api.OperationJson;
 import io.sealift.protocol.api.OperationState;
 import io.sealift.protocol.api.RecoveryApi;
 import io.sealift.protocol.api.RecoveryApi.Confirmation;
 import io.sealift.protocol.api.RestoreJson;
 import io.sealift.protocol.api.RestoreJson.RegionComparison;
-import io.sealift.protocol.api.RestoreJson.SuspendedAccessKey;
-import io.sealift.protocol.api.RestoreJson.SuspendedShare;
 import io.sealift.runtime.schedule.Backoff;
 import io.sealift.runtime.schedule.RetryLoop;
 import io.sealift.runtime.schedule.SystemRuntime;
 import java.io.IOException;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
@@ -35,27 +31,35 @@ import picocli.CommandLine.Option;
 
 /**
  * {@code confirm-restore}: lists the access keys and shares that are suspended after a restore, and
- * reactivates them with {@code --yes}.
+ * confirms the restore with {@code --yes}.
  */
 @Command(
     name = "confirm-restore",
     description = {
       "Confirm a restore or a rebuild.",
       "A head office that has lost decisions asks for this, too.",
-      "Lists the access keys, shares and replication rules first. They do not work until you"
-          + " confirm.",
-      "A withdrawal after the backup stays if a site proves it. Name other withdrawn rights with"
-          + " --except.",
+      "Lists the suspended access keys, shares and regions, and the waiting rules, first.",
+      "A right works again if the sites' lists clear it. A doubtful one stays suspended until you"
+          + " name it with --enable, now or later.",
       "Administrators only."
     })
 public final class ConfirmRestoreCommand extends ClientCommand {
   private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   @Option(
+      names = "--enable",
+      split = ",",
+      paramLabel = "NAME",
+      description =
+          "An access key, share or region from the list that works again. 'regions' names all"
+              + " regions, and 'all' the whole list.")
+  private List<String> enable = new ArrayList<>();
+
+  @Option(
       names = "--except",
       split = ",",
       paramLabel = "NAME",
-      description = "An access key, share or region from the list that stays withdrawn.")
+      description = "An access key, share or region from the list to withdraw for good.")
   private List<String> except = new ArrayList<>();
 
   @Option(
@@ -85,83 +89,75 @@ public final class ConfirmRestoreCommand extends ClientCommand {
                   change.account()));
     }
     printRecovered(restore);
-    Confirmation confirmation = new Confirmation(Optional.of(except), Optional.empty());
-    if (restore.confirmed() && (yes || except.isEmpty())) {
-      if (!except.isEmpty()) {
-        // The restore is already confirmed, so --except comes too late. Send it anyway, to get an
-        // error if a key, share or region that the user wants excluded is active.
-        client.call(RecoveryApi.CONFIRM_RESTORE, confirmation);
-      }
+    if (restore.confirmed() && enable.isEmpty() && except.isEmpty()) {
       commandOutput.line("No restore waits for a confirmation.");
+      new SuspendedRightsTable(restore).print(commandOutput);
       commandOutput.result(restore);
       return;
     }
-    List<List<String>> rights = suspendedRightRows(restore);
-    if (!rights.isEmpty()) {
-      commandOutput.line("");
-      commandOutput.table(
-          List.of("SUSPENDED", "NAME", "ACCOUNT", "GIVES", "PROOF"),
-          RestoreEffects.withProofColumn(rights, 1, restore));
-      commandOutput.line("");
+    if (!yes) {
+      new SuspendedRightsTable(restore).print(commandOutput);
     }
-    printAdvice();
-    RestoreEffects effects = new RestoreEffects(restore);
-    effects.print(commandOutput);
+    if (!restore.confirmed()) {
+      printAdvice();
+      new RestoreEffects(restore).print(commandOutput);
+    }
     if (!yes) {
       commandOutput.result(restore);
-      throw CommandFailure.refused(
-          "nothing was confirmed: check the list, then add --yes, and --except NAME for each right"
-              + " that was withdrawn after the backup");
+      throw CommandFailure.refused("nothing was confirmed: check the list, then add --yes");
     }
-
-    RestoreJson updatedRestore = confirm(client, restore);
-    // Sites that the confirmation has admitted may have brought further versions.
-    printComparisons(
-        updatedRestore.regions().stream()
-            .filter(site -> site.compared() && !restore.regions().contains(site))
-            .toList());
-    if (!updatedRestore.confirmed() && !new RestoreEffects(updatedRestore).isSameAs(effects)) {
-      commandOutput.line("With the sites' reports, this is the result:");
-      new RestoreEffects(updatedRestore).print(commandOutput);
-    }
-    printRecovered(updatedRestore);
-    Set<String> withdrawnNames = new HashSet<>(except);
-    updatedRestore.recovered().orElse(List.of()).forEach(proof -> withdrawnNames.add(proof.name()));
-    int withdrawnCount = withdrawnNames.size();
-    commandOutput.line(
-        "The restore is confirmed. Rights that work again: %d. Withdrawn: %d."
-            .formatted(
-                rights.stream().filter(row -> !withdrawnNames.contains(row.get(1))).count(),
-                withdrawnCount));
-    commandOutput.result(
-        restore,
-        Map.of("confirmed", true),
-        Map.of("recovered", updatedRestore.recovered().orElse(List.of())),
-        confirmation,
-        siteSync()
-            .warnOfLaggingSites(
-                region -> withdrawnCount > 0, "may still honour the withdrawn rights"));
+    confirm(client, restore);
+    printResult(restore, client.call(RecoveryApi.GET_RESTORE));
   }
 
   /**
-   * Confirms the restore in two steps: first readmits the sites, then reactivates access keys and
-   * shares. In between, the sites can prove which keys were revoked after the backup, so that these
-   * keys never work again.
+   * Admits the named sites first, and waits for their lists. So no named key works, and no rule
+   * releases a version, before these sites could prove its withdrawal.
    */
-  private RestoreJson confirm(ApiClient client, RestoreJson restore)
+  private void confirm(ApiClient client, RestoreJson restore)
       throws IOException, InterruptedException {
-    // Readmit the sites in a separate first step only if the coordinator supports that. A missing
-    // "doubtful" field reveals an older coordinator, which does not.
-    boolean sitesFirst = restore.doubtful().isPresent() && !restore.suspendedRegions().isEmpty();
-    client.call(
-        RecoveryApi.CONFIRM_RESTORE,
-        new Confirmation(Optional.of(except), sitesFirst ? Optional.of(true) : Optional.empty()));
-    RestoreJson updatedRestore = awaitSites(client, restore.suspendedRegions());
-    if (sitesFirst) {
-      client.call(
-          RecoveryApi.CONFIRM_RESTORE, new Confirmation(Optional.of(except), Optional.empty()));
+    List<RegionId> admitted = new ArrayList<>(restore.suspendedRegions());
+    if (!admitted.isEmpty()) {
+      client.call(RecoveryApi.CONFIRM_RESTORE, confirmation(Optional.of(true)));
+      admitted.removeAll(client.call(RecoveryApi.GET_RESTORE).suspendedRegions());
     }
-    return updatedRestore;
+    RestoreJson reported = awaitSites(client, admitted);
+    printComparisons(
+        reported.regions().stream()
+            .filter(site -> site.compared() && !restore.regions().contains(site))
+            .toList());
+    RestoreEffects effects = new RestoreEffects(reported);
+    if (!reported.confirmed() && !effects.isSameAs(new RestoreEffects(restore))) {
+      commandOutput.line("With the sites' reports, this is the result:");
+      effects.print(commandOutput);
+    }
+    client.call(RecoveryApi.CONFIRM_RESTORE, confirmation(Optional.empty()));
+  }
+
+  private Confirmation confirmation(Optional<Boolean> onlyRegions) {
+    return new Confirmation(Optional.of(except), onlyRegions, Optional.of(enable));
+  }
+
+  private void printResult(RestoreJson before, RestoreJson after)
+      throws IOException, InterruptedException {
+    printRecovered(after);
+    Set<String> withdrawn = new HashSet<>(except);
+    after.recovered().orElse(List.of()).forEach(proof -> withdrawn.add(proof.name()));
+    SuspendedRightsTable remaining = new SuspendedRightsTable(after);
+    commandOutput.line(
+        "The restore is confirmed. Withdrawn: %d. Still suspended: %d."
+            .formatted(withdrawn.size(), remaining.names().size()));
+    remaining.print(commandOutput);
+    commandOutput.result(
+        before,
+        Map.of(
+            "confirmed", true,
+            "recovered", after.recovered().orElse(List.of()),
+            "stillSuspended", remaining.names()),
+        confirmation(Optional.empty()),
+        siteSync()
+            .warnOfLaggingSites(
+                region -> !withdrawn.isEmpty(), "may still honour the withdrawn rights"));
   }
 
   /**
@@ -256,39 +252,11 @@ public final class ConfirmRestoreCommand extends ClientCommand {
 
   private void printAdvice() {
     commandOutput.line(
-        "Doubtful: the sites have not shown whether it was withdrawn after the backup. A later"
-            + " proof still counts.");
-    commandOutput.line(
         "If the journal was lost, so are recent pins, changes of rules, and withdrawals without a"
             + " proof: repeat them first.");
     commandOutput.line(
         "Recent holds may be lost, too: pin the versions of such linked disks first.");
     commandOutput.line(
         "Without a rule, the newest released version that came back is the latest already.");
-  }
-
-  private static String describeRights(SuspendedAccessKey key) {
-    return key.scope()
-            .map(AccessScopeJson::describe)
-            .orElse("all rights, role " + DisplayText.constant(key.role()))
-        + key.expiresAt().map(at -> ", expiry: " + DisplayText.expiry(at, Instant.now())).orElse("")
-        + key.description().map(text -> " (" + text + ")").orElse("");
-  }
-
-  private static List<List<String>> suspendedRightRows(RestoreJson restore) {
-    List<List<String>> rows = new ArrayList<>();
-    for (SuspendedAccessKey key : restore.accessKeys()) {
-      rows.add(
-          List.of("access key", key.accessKeyId(), key.accountId().value(), describeRights(key)));
-    }
-    for (SuspendedShare share : restore.shares()) {
-      String regionLabel = share.region().map(RegionId::value).orElse("all regions");
-      String image = "image %s of %s in %s".formatted(share.name(), share.owner(), regionLabel);
-      rows.add(List.of("share", share.share(), share.sharedWith().value(), image));
-    }
-    for (RegionId region : restore.suspendedRegions()) {
-      rows.add(List.of("region", "region:" + region, "-", "its site's access to the cluster"));
-    }
-    return rows;
   }
 }

@@ -101,10 +101,7 @@ record RestoreEffects(RestoreJson restore) {
       List<List<String>> rows, int column, RestoreJson restore) {
     List<List<String>> result = new ArrayList<>();
     for (List<String> row : rows) {
-      // An older coordinator cannot tell what was revoked after the backup, and sends no list. Then
-      // mark every row as doubtful.
-      boolean isDoubtful =
-          restore.doubtful().map(names -> names.contains(row.get(column))).orElse(true);
+      boolean isDoubtful = restore.doubtful().orElse(List.of()).contains(row.get(column));
       result.add(
           Stream.concat(row.stream(), Stream.of(isDoubtful ? "doubtful" : "sites agree")).toList());
     }

@@ -6,6 +6,11 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.cli.CliRun;
 import io.sealift.cli.WithCoordinator;
 import io.sealift.coordinator.api.MemoryCoordinator;
+import io.sealift.coordinator.state.Restore;
+import io.sealift.coordinator.state.SuspendedRight;
+import io.sealift.model.RegionId;
+import java.time.Instant;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class ConfirmRestoreCommandTest extends WithCoordinator {
@@ -22,6 +27,69 @@ class ConfirmRestoreCommandTest extends WithCoordinator {
         .contains("sealift key cancel-deletion key-1")
         .contains("Still waiting for south.");
     assertThat(run.exitCode()).isNotZero();
+  }
+
+  @Test
+  void yesListsWhatStaysSuspendedAndTheCommandThatEnablesIt() {
+    String id = suspendAlice();
+
+    CliRun run = run("confirm-restore --yes");
+
+    assertThat(run.exitCode()).as(run.err()).isZero();
+    assertThat(run.out())
+        .containsPattern("STAYS SUSPENDED.*\\s+access key +" + id + " +alice")
+        .endsWith("sealift confirm-restore --yes --enable " + id + "\n");
+    assertThat(run("status").out()).contains("Rights stay suspended", id);
+    assertThat(aliceWorks()).isFalse();
+
+    run(run.out().lines().toList().getLast().replaceFirst(" *sealift ", ""));
+
+    assertThat(aliceWorks()).isTrue();
+    assertThat(run("status").out()).doesNotContain("suspended");
+  }
+
+  @Test
+  void aRightCanBeWithdrawnAfterTheConfirmation() {
+    String id = suspendAlice();
+    json("confirm-restore --yes");
+
+    assertThat(json("confirm-restore --yes --except " + id).get("stillSuspended")).isEmpty();
+
+    json("confirm-restore --yes --enable all");
+    assertThat(aliceWorks()).isFalse();
+  }
+
+  @Test
+  void aWrongNameOrAMissingYesChangesNothing() {
+    String id = suspendAlice();
+
+    assertThat(run("confirm-restore --yes --enable %s,ak-typo".formatted(id)).err())
+        .contains("ak-typo");
+    assertThat(run("confirm-restore --yes --enable %1$s --except %1$s".formatted(id)).err())
+        .contains("too");
+    assertThat(run("confirm-restore --enable " + id).err()).contains("nothing was confirmed");
+
+    assertThat(aliceWorks()).isFalse();
+    assertThat(run("status").out()).contains("A restore waits for confirmation");
+  }
+
+  private String suspendAlice() {
+    key = MemoryCoordinator.ADMINISTRATOR;
+    String id = MemoryCoordinator.ALICE.id();
+    json("account key-disable alice " + id);
+    Instant now = Instant.now();
+    engine.put(
+        new Restore(
+            now, regions().stream().map(RegionId::new).toList(), false, 0, Optional.empty()));
+    engine.put(new SuspendedRight.AccessKey(ALICE, id, Optional.of(now)));
+    return id;
+  }
+
+  private boolean aliceWorks() {
+    key = MemoryCoordinator.ALICE;
+    boolean works = run("image list").exitCode() == 0;
+    key = MemoryCoordinator.ADMINISTRATOR;
+    return works;
   }
 
   private static void makeUnconfirmed(ObjectNode restore) {

@@ -86,12 +86,16 @@ public final class RecoveryResource {
     return Response.ok(call.read(state -> new RestoreStatusReader(state).read()));
   }
 
-  /** Confirms a restore, which reactivates the suspended access keys and shares. */
+  /**
+   * Confirms a restore. A doubtful access key, share or region stays suspended unless the request
+   * names it, which a later request can do too.
+   */
   private CompletionStage<Response> confirmRestore(RestCall call) {
     call.requireAdministrator();
     Confirmation body = call.body(Confirmation.class);
     return call.send(
-        new Command.ConfirmRestore(body.except().orElse(List.of()), body.onlyRegions()),
+        new Command.ConfirmRestore(
+            body.except().orElse(List.of()), body.onlyRegions(), body.enable()),
         at -> Response.empty());
   }
 }

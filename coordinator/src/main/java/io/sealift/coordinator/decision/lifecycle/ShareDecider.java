@@ -111,6 +111,7 @@ public record ShareDecider(DecisionContext context) implements Decider {
     if (state().find(share.key()).isPresent()) {
       return false;
     }
+    changes().remove(new SuspendedRight.SuspendedShare(share).key());
     changes().put(share);
     changes().emit(events().share("added", state(), share));
     return true;

@@ -67,8 +67,9 @@ public record LostRevocationRestorer(DecisionContext context, RegionId region) i
       }
     }
     permissions().failUnauthorized(lifecycle(), changes().withLostRights(savepoint));
+    // After its comparison, a site may have got its list from the restored journal.
     Restore.of(state())
-        .filter(any -> !isOutdated)
+        .filter(any -> !isOutdated && Restore.awaitsComparison(state(), region))
         .ifPresent(restore -> changes().putIfChanged(restore.plusWitness(region)));
   }
 
@@ -132,7 +133,7 @@ public record LostRevocationRestorer(DecisionContext context, RegionId region) i
             .filter(candidate -> candidate.id().equals(id))
             .findAny();
     share.ifPresent(new ShareDecider(context)::end);
-    return share.map(ended -> new SuspendedRight.SuspendedShare(ended).name());
+    return share.map(SuspendedRight.SuspendedShare::nameOf);
   }
 
   /**
@@ -196,11 +197,11 @@ public record LostRevocationRestorer(DecisionContext context, RegionId region) i
     Optional<Account> owner = state().accessKeys().ownerOf(entry.id()).flatMap(state()::account);
     if (owner.isPresent()) {
       AccountId account = owner.get().accountId();
+      // A third site may know of a later revocation, so the key is only suspended again.
       changes()
           .put(
-              Restore.isUnconfirmed(state())
-                  ? new SuspendedRight.AccessKey(account, entry.id())
-                  : owner.get().withKeyEnabled(entry.id(), true));
+              new SuspendedRight.AccessKey(
+                  account, entry.id(), Restore.of(state()).map(Restore::at)));
       apply(new AccessKeyRecords(state(), account, entry.id()).reinstate());
     }
   }

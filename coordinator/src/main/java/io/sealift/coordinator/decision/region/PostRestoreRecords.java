@@ -113,9 +113,9 @@ public final class PostRestoreRecords {
 
     for (Entity entity : affected.values()) {
       switch (entity) {
-        case Account account -> suspend(account, put);
+        case Account account -> suspend(account, now, put);
         case Share share -> {
-          put.accept(new SuspendedRight.SuspendedShare(share));
+          put.accept(new SuspendedRight.SuspendedShare(share, Optional.of(now)));
           records.put(share.key(), Optional.empty());
         }
         case Region region -> put.accept(new SuspendedRight.SuspendedRegion(region.region()));
@@ -132,11 +132,11 @@ public final class PostRestoreRecords {
     return records;
   }
 
-  private static void suspend(Account account, Consumer<Entity> put) {
+  private static void suspend(Account account, Instant now, Consumer<Entity> put) {
     List<StoredAccessKey> keys = new ArrayList<>();
     for (StoredAccessKey key : account.accessKeys()) {
       if (key.enabled()) {
-        put.accept(new SuspendedRight.AccessKey(account.accountId(), key.id()));
+        put.accept(new SuspendedRight.AccessKey(account.accountId(), key.id(), Optional.of(now)));
       }
       keys.add(key.withEnabled(false));
     }

@@ -170,6 +170,8 @@ public record RegionDecider(DecisionContext context) implements Decider {
   /** Revokes the logins and the certificates of all machines that have joined so far. */
   private void revokeAccess(Region regionRecord, RegionCommand.ReplaceMachine command) {
     removeMachines(regionRecord.region());
+    // No earlier machine is left that a restore could let in.
+    changes().remove(new SuspendedRight.SuspendedRegion(regionRecord.region()).key());
     changes().put(regionRecord.replaced(command.generation(), now()));
     emitRegionEvent("replaced", regionRecord.region());
   }

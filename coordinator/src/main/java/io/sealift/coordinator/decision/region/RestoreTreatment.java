@@ -116,7 +116,9 @@ enum RestoreTreatment {
    */
   DEFERRED(ImageNameRecord.class, Version.class, RegionKey.class, Webhook.class),
 
-  /** The entity grants access, which is suspended until an administrator confirms it. */
+  /**
+   * The entity grants access, which is suspended until somebody names it, or the sites clear it.
+   */
   SUSPENDED(Account.class, Share.class, Region.class),
 
   /** The entity's record stays, but the work that it asks for is given up. */

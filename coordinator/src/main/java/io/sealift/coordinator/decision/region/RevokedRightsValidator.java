@@ -12,15 +12,16 @@ import io.sealift.protocol.message.TextSanitizer;
 /**
  * Checks that access keys, shares or regions are already revoked. Used when a user confirms a
  * restore a second time, and lists rights to revoke in {@code except}. A repeated confirmation
- * revokes nothing, so it must fail if a listed right still works.
+ * revokes only suspended rights, so it must fail if a listed right still works.
  */
 record RevokedRightsValidator(ClusterState state) {
   /**
-   * Refuses the command unless the named access key, share or region is known and already revoked.
-   * The name has the format of {@link SuspendedRight#name}.
+   * Refuses the command unless the named access key, share or region is suspended or revoked. The
+   * name has the format of {@link SuspendedRight#name}.
    */
-  void require(String name) {
-    if (!isWithdrawn(name)) {
+  void requireInactive(String name) {
+    if (!isWithdrawn(name)
+        && SuspendedRight.all(state).stream().noneMatch(right -> right.name().equals(name))) {
       throw RefusedException.conflict(
           "except",
           "no restore waits for a confirmation, and \"%s\" is not withdrawn; check the name, or withdraw it with its own command"
@@ -61,6 +62,6 @@ record RevokedRightsValidator(ClusterState state) {
 
   private boolean hasNoShare(Share.Subject subject, String name) {
     return Share.under(state, subject).stream()
-        .noneMatch(share -> new SuspendedRight.SuspendedShare(share).name().equals(name));
+        .noneMatch(share -> SuspendedRight.SuspendedShare.nameOf(share).equals(name));
   }
 }

@@ -8,6 +8,7 @@ import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.JoinTokens;
 import io.sealift.coordinator.state.Region;
+import io.sealift.coordinator.state.SuspendedRight;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.AccountId;
 import io.sealift.model.ReadableTime;
@@ -38,12 +39,16 @@ public final class JoinTokenValidator {
    *
    * @throws RefusedException with {@code NOT_ADMINISTRATOR} or {@code UNKNOWN_REGION}, with {@code
    *     INVALID} for a bad lifetime, {@code NOT_FOUND} for an unknown account, or {@code CONFLICT}
-   *     for a disabled account or too many tokens
+   *     for a suspended region, a disabled account or too many tokens
    */
   public static JoinTokens createToken(
       ClusterState state, AccountId caller, JoinTokenCommand.CreateJoinToken request, Instant now) {
     new AccountScopedLookup(state, caller).requireAdministrator();
     RegionId region = RequestFieldValidator.region("region", request.region(), state.regions());
+    if (SuspendedRight.SuspendedRegion.isSet(state, region)) {
+      throw RefusedException.conflict("region", "a restore has suspended region " + region)
+          .remedy("add --replace to lock out its machines, or enable it with", "confirm-restore");
+    }
     long seconds = request.expiresInSeconds().orElse(MAX_LIFETIME.toSeconds());
     if (seconds < 1 || seconds > MAX_LIFETIME.toSeconds()) {
       throw RefusedException.invalid(

@@ -111,7 +111,7 @@ public final class AccessKeyIndex {
     return host.accessKeyId().map(this::isValid).orElse(true);
   }
 
-  /** Whether the access key is enabled, or only suspended until a restore is confirmed. */
+  /** Whether the access key is enabled, or only suspended by a restore. */
   public boolean isInUse(Account.StoredAccessKey key) {
     return key.enabled() || state.find(SuspendedRight.AccessKey.key(key.id())).isPresent();
   }

@@ -13,19 +13,22 @@ const BUSY_PAUSE = 3000;
 const PAUSE = 60000;
 const SITE_TRIES = 10;
 
+const isOpenRestore = (restore) => Boolean(restore?.restoredAt || restore?.doubtful?.length);
+
 export function Restore() {
   const found = usePolled(() => api.get('/v1/restore'), 'restore', ({ restoredAt }) => (restoredAt ? BUSY_PAUSE : PAUSE));
   const [isOpen, setOpen] = useState(false);
   const restore = found.value;
-  if (!restore || !restore.restoredAt) return null;
+  if (!isOpenRestore(restore)) return null;
   const confirmed = () => {
     setOpen(false);
     found.again();
   };
+  const suspended = restore.accessKeys.length + restore.shares.length + restore.suspendedRegions.length;
   const waiting = restore.regions.filter(({ compared }) => !compared);
   return html`<section class="section restore"><h2>${restore.loss ? t('restore.lost') : t('restore')}</h2>
     ${restore.loss && html`<p>${readable(restore.loss)}</p>`}
-    ${!restore.confirmed && html`<${Alert} kind="warn"><span class="row">${t('restore.held')} ${restore.accessKeys.length + restore.shares.length > 0 && t('restore.suspended')} <button type="button" onClick=${() => setOpen(true)}>${t('restore.review')}</button></span><//>`}
+    ${(!restore.confirmed || suspended > 0) && html`<${Alert} kind="warn"><span class="row">${!restore.confirmed && t('restore.held')} ${suspended > 0 && t('restore.suspended', { number: suspended })} <button type="button" onClick=${() => setOpen(true)}>${t('restore.review')}</button></span><//>`}
     ${waiting.length > 0 && html`<${Table} caption=${t('restore')} columns=${COLUMNS()} rows=${waiting} rowKey=${({ region }) => 'restore-' + region} />`}
     ${isOpen && html`<${Confirm} ...${restore} onClose=${() => setOpen(false)} onDone=${confirmed} />`}</section>`;
 }
@@ -39,41 +42,48 @@ const COLUMNS = () => [
 /** The dialog alone, as the remedy of a problem. */
 export function ReviewRestore({ onClose, onDone }) {
   const { value } = usePolled(() => api.get('/v1/restore'), 'restore', () => PAUSE);
-  return value?.restoredAt && html`<${Confirm} ...${value} onClose=${onClose} onDone=${onDone} />`;
+  return isOpenRestore(value) && html`<${Confirm} ...${value} onClose=${onClose} onDone=${onDone} />`;
 }
 
 /** Comes before the access keys. Otherwise a stolen one would work until the sites' proofs arrive. */
-async function admitSites(admitted, except) {
-  await api.post('/v1/restore/confirm', { except, onlyRegions: true });
+async function admitSites(names) {
+  await api.post('/v1/restore/confirm', { ...names, onlyRegions: true });
   for (let tries = 0; tries < SITE_TRIES; tries++) {
     const { regions } = await api.get('/v1/restore');
-    if (regions.every(({ region, compared }) => compared || !admitted.includes(region))) return;
+    if (regions.every(({ region, compared }) => compared || !names.enable.includes('region:' + region))) return;
     await new Promise((resolve) => setTimeout(resolve, BUSY_PAUSE));
   }
 }
 
-function Confirm({ accessKeys, shares, suspendedRegions, rules, recovered = [], doubtful = [], returned = [], keyDeletions = [], onClose, onDone }) {
+function Confirm({ confirmed, accessKeys, shares, suspendedRegions, rules, recovered = [], doubtful = [], returned = [], keyDeletions = [], onClose, onDone }) {
+  const [choices, setChoices] = useState({});
+  const choose = (rights, choice) => setChoices({ ...choices, ...Object.fromEntries(rights.map(({ id }) => [id, choice])) });
   const mark = (id) => doubtful.includes(id) && html`<em class="soft">${t('restore.doubtful')}</em>`;
   const keys = accessKeys.map(({ accessKeyId, accountId, description, scope }) => ({ id: accessKeyId,
     text: [description, accountId, scopeText(scope)].filter(Boolean).join(' · '), hint: html`<code>${accessKeyId}</code>` }));
   const shared = shares.map(({ share, ...about }) => ({ id: share, text: t(about.region ? 'restore.share' : 'restore.share.all', about) }));
   const sites = suspendedRegions.map((region) => ({ id: 'region:' + region, text: region }));
-  const confirm = async (form) => {
-    const except = [...keys, ...shared, ...sites].map(({ id }) => id).filter((id) => !form.has(id));
-    if (suspendedRegions.length > 0) await admitSites(suspendedRegions, except);
-    onDone(await api.post('/v1/restore/confirm', { except }));
+  const chosen = (choice) => [...keys, ...shared, ...sites].map(({ id }) => id).filter((id) => choices[id] === choice);
+  const confirm = async () => {
+    const names = { enable: chosen('enable'), except: chosen('except') };
+    if (sites.some(({ id }) => choices[id] === 'enable')) await admitSites(names);
+    onDone(await api.post('/v1/restore/confirm', names));
   };
   const group = (title, rights) => rights.length > 0 && html`<fieldset><legend>${title}</legend>
-    ${rights.map(({ id, text, hint }) => html`<label key=${id} class="tick"><input type="checkbox" name=${id} defaultChecked />
-      <span>${text} ${mark(id)}${hint && html`<span class="hint">${hint}</span>`}</span></label>`)}</fieldset>`;
-  return html`<${Asking} title=${t('restore.confirm')} go=${t('restore.confirm')} ready onClose=${onClose} onDo=${confirm}>
-    ${keys.length + shared.length + sites.length > 0 && html`<p class="soft">${t('restore.hint')} ${doubtful.length > 0 && t('restore.doubtful.hint')}</p>`}
+    ${rights.map((right) => html`<label key=${right.id} class="tick"><select value=${choices[right.id] ?? ''} onChange=${(event) => choose([right], event.target.value)}>
+        <option value="">${t(doubtful.includes(right.id) ? 'restore.stays' : 'restore.cleared')}</option>
+        <option value="enable">${t('restore.enable')}</option><option value="except">${t('restore.withdraw')}</option></select>
+      <span>${right.text} ${mark(right.id)}${right.hint && html`<span class="hint">${right.hint}</span>`}</span></label>`)}
+    ${rights.length > 1 && html`<button type="button" onClick=${() => choose(rights.filter(({ id }) => !choices[id]), 'enable')}>${t('restore.enable.rest')}</button>`}</fieldset>`;
+  const title = t(confirmed ? 'restore.rights' : 'restore.confirm');
+  return html`<${Asking} title=${title} go=${confirmed ? t('restore.apply') : title} ready onClose=${onClose} onDo=${confirm}>
+    ${keys.length + shared.length + sites.length > 0 && html`<p class="soft">${t('restore.hint')}</p>`}
     ${recovered.length > 0 && html`<p>${t('restore.recovered', { names: recovered.map(({ name }) => name).join(', ') })}</p>`}
     ${group(t('accounts.keys'), keys)}${group(t('restore.shares'), shared)}${group(t('nav.regions'), sites)}
     ${returned.length > 0 && html`<p class="soft">${t('restore.returned.hint')}</p>
       <ul>${returned.map((name) => html`<li key=${name.owner + '/' + name.name}><strong>${name.owner}/${name.name}</strong> <span>${returnedText(name)}</span></li>`)}</ul>`}
     ${keyDeletions.length > 0 && html`<p>${t('restore.keys', { names: keyDeletions.map(({ keyId }) => keyId).join(', ') })}</p>`}
-    <p class="soft">${t('restore.rules.hint')}</p>
+    ${!confirmed && html`<p class="soft">${t('restore.rules.hint')}</p>`}
     ${rules.length > 0 && html`<ul>${rules.map((rule) => html`<li key=${rule.owner + '/' + rule.name}><strong>${rule.owner}/${rule.name}</strong> <span>${ruleText(rule)}</span> ${mark(rule.owner + '/' + rule.name)}</li>`)}</ul>`}<//>`;
 }
 

@@ -43,7 +43,7 @@ import org.junit.jupiter.api.Test;
 /** When the engine notices that its journal has lost decisions, and when it must not. */
 class LostStateTest {
   private static final AccountId ADMIN = Account.FIRST_ADMINISTRATOR;
-  private static final Command CONFIRM = new Command.ConfirmRestore(List.of());
+  private static final Command CONFIRM = TestStores.enablingAll();
   private final TestName web = new TestName();
   private final FakeRegions cluster = web.cluster;
   private final Map<String, Entity> older;

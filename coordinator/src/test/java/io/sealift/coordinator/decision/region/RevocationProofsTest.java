@@ -12,9 +12,12 @@ import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.ImageVersionCommand.VersionAction;
 import io.sealift.coordinator.decision.TestName;
 import io.sealift.coordinator.decision.TestRule;
+import io.sealift.coordinator.decision.TestStores;
 import io.sealift.coordinator.query.RestoreStatusReader;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.ImageNameRecord;
+import io.sealift.coordinator.state.Region;
+import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.Revocations;
 import io.sealift.coordinator.state.Share;
 import io.sealift.coordinator.state.SuspendedRight;
@@ -94,7 +97,7 @@ class RevocationProofsTest {
   }
 
   private void confirm(String... except) {
-    assertThat(web.administer(new Command.ConfirmRestore(List.of(except)))).isEmpty();
+    assertThat(web.administer(TestStores.enablingAll(except))).isEmpty();
   }
 
   private boolean works(String key) {
@@ -247,13 +250,131 @@ class RevocationProofsTest {
     assertRevoked(true);
   }
 
+  private void confirmWithoutNames() {
+    assertThat(web.administer(new Command.ConfirmRestore(List.of()))).isEmpty();
+  }
+
+  private List<String> doubtful() {
+    return new RestoreStatusReader(state).read().doubtful().orElseThrow();
+  }
+
+  @Test
+  void aRevocationThatNoSiteKnowsIsNotUndoneByTheConfirmation() {
+    revoke();
+
+    restore();
+    confirmWithoutNames();
+
+    assertThat(works(KEY)).isFalse();
+    assertThat(state.byPrefix(Share.KIND)).isEmpty();
+    assertThat(doubtful()).contains(KEY, "ak-good");
+    assertThat(state.accessKeys().find("ak-new").orElseThrow().enabled()).isTrue();
+  }
+
+  @Test
+  void theListOfALateSiteClearsTheKeysAndSharesThatItDoesNotRevoke() {
+    web.set(TestRule.to(SOUTH, WEST));
+    web.stores.backUp();
+    state.regions().forEach(this::sendView);
+    change(KeyChange.DISABLE);
+    sendView(SOUTH);
+    web.down.add(SOUTH);
+    restore();
+    confirmWithoutNames();
+    assertThat(works("ak-good")).isFalse();
+
+    web.recover(SOUTH);
+
+    assertThat(works("ak-good")).isTrue();
+    assertThat(works(KEY)).isFalse();
+    assertThat(state.byPrefix(Share.KIND)).hasSize(1);
+    assertThat(SuspendedRight.all(state)).isEmpty();
+  }
+
+  @Test
+  void aLateSiteThatLiftsARevocationLeavesTheKeyDoubtful() {
+    revoke();
+    sendView(NORTH);
+    allowAgain();
+    sendView(SOUTH);
+    web.down.add(SOUTH);
+    restore();
+    confirmWithoutNames();
+
+    web.recover(SOUTH);
+
+    assertThat(works(KEY)).isFalse();
+    assertThat(doubtful()).contains(KEY);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void onlyTheHeadOfficesOwnRegionMayLackItsList(boolean isOwn) {
+    state.regions().forEach(this::sendView);
+    RegionId east = new RegionId("east");
+    restore();
+    Region region = Region.added(state, east, 1);
+    state.apply(region.key(), isOwn ? Region.configured(east) : region);
+    state.apply(Restore.KEY, Restore.of(state).orElseThrow().plusCompared(east));
+
+    confirmWithoutNames();
+
+    assertThat(works(KEY)).isEqualTo(isOwn);
+  }
+
+  @Test
+  void theListsAfterAnotherRestoreClearNoRightThatTheFirstOneLeftSuspended() {
+    revoke();
+    restore();
+    confirmWithoutNames();
+    assertThat(web.administer(enabling("ak-good"))).isEmpty();
+    web.stores.backUp();
+    state.regions().forEach(this::sendView);
+
+    restore();
+    confirmWithoutNames();
+
+    assertThat(works("ak-good")).isTrue();
+    assertThat(works(KEY)).isFalse();
+    assertThat(doubtful()).contains(KEY);
+  }
+
+  @Test
+  void namingAKeyDoesNotOverruleAProof() {
+    revoke();
+    sendView(SOUTH);
+    restore();
+
+    assertThat(web.administer(enabling(KEY, "ak-good"))).isEmpty();
+
+    assertRevoked(true);
+  }
+
+  @Test
+  void sharingAgainEndsTheSuspensionOfAShare() {
+    restore();
+    confirmWithoutNames();
+
+    web.share(web.image(2, NORTH), true);
+
+    assertThat(new RestoreStatusReader(state).read().shares()).isEmpty();
+  }
+
+  private static Command enabling(String... names) {
+    return new Command.ConfirmRestore(List.of(), Optional.empty(), Optional.of(List.of(names)));
+  }
+
   @Test
   void theSitesAreAdmittedWhileTheKeysAreStillSuspended() {
     restore();
     SuspendedRight site = new SuspendedRight.SuspendedRegion(SOUTH);
     state.apply(site.key(), site);
 
-    assertThat(web.administer(new Command.ConfirmRestore(List.of(), Optional.of(true)))).isEmpty();
+    assertThat(
+            web.administer(
+                new Command.ConfirmRestore(
+                    List.of(), Optional.of(true), Optional.of(List.of("all")))))
+        .isEmpty();
 
     assertThat(SuspendedRight.SuspendedRegion.isSet(state, SOUTH)).isFalse();
     assertThat(works(KEY)).isFalse();

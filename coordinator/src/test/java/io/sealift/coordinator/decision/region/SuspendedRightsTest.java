@@ -79,7 +79,7 @@ class SuspendedRightsTest {
     assertThat(enabledKeys()).containsExactly("ak-new");
     assertThat(cluster.state.images().relation(BOLD, image)).isEmpty();
 
-    cluster.done(ADMIN, new Command.ConfirmRestore(List.of()));
+    cluster.done(ADMIN, TestStores.enablingAll());
 
     assertThat(enabledKeys()).containsExactly("ak-acme", "ak-new", "ak-bold");
     assertThat(cluster.state.images().relation(BOLD, image)).isPresent();
@@ -100,7 +100,7 @@ class SuspendedRightsTest {
     assertThat(new RestoreStatusReader(cluster.state).read().keyChanges())
         .extracting(OperationJson::kind)
         .containsExactly(OpenEnum.of(OperationJson.Kind.KEY_DISABLE));
-    cluster.done(ADMIN, new Command.ConfirmRestore(List.of()));
+    cluster.done(ADMIN, TestStores.enablingAll());
     assertThat(new RestoreStatusReader(cluster.state).read().keyChanges()).isEmpty();
   }
 
@@ -127,7 +127,7 @@ class SuspendedRightsTest {
     stores.work();
     cluster.pass(Duration.ofDays(20));
 
-    cluster.done(ADMIN, new Command.ConfirmRestore(List.of()));
+    cluster.done(ADMIN, TestStores.enablingAll());
 
     KeyDescription key = cluster.key(id).orElseThrow().description();
     assertThat(key.deletionAt()).contains(cluster.now.plus(Duration.ofDays(7)));
@@ -142,11 +142,10 @@ class SuspendedRightsTest {
     stores.restore();
 
     for (int repetition = 0; repetition < 2; repetition++) {
-      cluster.done(
-          ADMIN, new Command.ConfirmRestore(List.of("ak-bold", image.imageId() + ":bold")));
+      cluster.done(ADMIN, TestStores.enablingAll("ak-bold", image.imageId() + ":bold"));
     }
     for (String other : List.of("ak-acme", "ak-typo", "m-typo:bold", "acme/:bold", ":")) {
-      assertThat(cluster.refusal(ADMIN, new Command.ConfirmRestore(List.of(other))))
+      assertThat(cluster.refusal(ADMIN, TestStores.enablingAll(other)))
           .contains("is not withdrawn");
     }
 
@@ -167,7 +166,7 @@ class SuspendedRightsTest {
         ADMIN,
         new AccountCommand.ChangeAccessKey("bold", "ak-bold", AccountCommand.KeyChange.DISABLE));
 
-    cluster.done(ADMIN, new Command.ConfirmRestore(List.of()));
+    cluster.done(ADMIN, TestStores.enablingAll());
 
     assertThat(enabledKeys()).containsExactly("ak-acme", "ak-new");
     assertThat(cluster.state.images().relation(BOLD, image)).isEmpty();
@@ -178,9 +177,8 @@ class SuspendedRightsTest {
     stores.backUp();
     stores.restore();
 
-    assertThat(cluster.refusal(ACME, new Command.ConfirmRestore(List.of())))
-        .startsWith("FORBIDDEN");
-    assertThat(cluster.refusal(ADMIN, new Command.ConfirmRestore(List.of("ak-typo"))))
+    assertThat(cluster.refusal(ACME, TestStores.enablingAll())).startsWith("FORBIDDEN");
+    assertThat(cluster.refusal(ADMIN, TestStores.enablingAll("ak-typo")))
         .isEqualTo("NOT_FOUND except: no access key, share or region \"ak-typo\" is suspended");
     assertThat(enabledKeys()).containsExactly("ak-new");
   }

@@ -13,6 +13,7 @@ import io.sealift.coordinator.command.ImageVersionCommand;
 import io.sealift.coordinator.decision.FakeRegions;
 import io.sealift.coordinator.decision.TestImages;
 import io.sealift.coordinator.decision.TestName;
+import io.sealift.coordinator.decision.TestStores;
 import io.sealift.coordinator.query.RestoreStatusReader;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.index.ImageIndex;
@@ -205,8 +206,7 @@ class NameSharesTest {
 
     cluster.done(ACME, unshare("web:1"));
     for (int repetition = 0; repetition < 2; repetition++) {
-      cluster.done(
-          Account.FIRST_ADMINISTRATOR, new Command.ConfirmRestore(List.of("acme/web:2:bold")));
+      cluster.done(Account.FIRST_ADMINISTRATOR, TestStores.enablingAll("acme/web:2:bold"));
     }
     assertThat(seenIn(NORTH)).containsExactly(3);
   }

@@ -3,11 +3,11 @@ package io.sealift.coordinator.policy.account;
 import static io.sealift.coordinator.decision.FakeRegions.SOUTH;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.JoinTokenCommand;
 import io.sealift.coordinator.command.RegionCommand;
 import io.sealift.coordinator.decision.FakeRegions;
 import io.sealift.coordinator.decision.TestName;
+import io.sealift.coordinator.decision.TestStores;
 import io.sealift.coordinator.state.Account;
 import java.time.Duration;
 import java.util.List;
@@ -57,7 +57,7 @@ class JoinTest {
   void aRestoreRevivesNoToken() {
     web.stores.backUp();
     web.stores.restore();
-    web.administer(new Command.ConfirmRestore(List.of()));
+    web.administer(TestStores.enablingAll());
     assertThat(join("first")).contains("unknown");
   }
 

@@ -4,10 +4,10 @@ import static io.sealift.coordinator.decision.FakeRegions.SOUTH;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.coordinator.command.AccountCommand;
-import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.JoinTokenCommand;
 import io.sealift.coordinator.command.RegionCommand;
 import io.sealift.coordinator.decision.TestName;
+import io.sealift.coordinator.decision.TestStores;
 import io.sealift.coordinator.state.AccessScope;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.JoinTokens;
@@ -156,7 +156,7 @@ class JoinedKeysTest {
     web.stores.backUp();
     web.stores.restore();
     assertThat(web.administer(new RegionCommand.RemoveRegion(SOUTH.value(), true))).isEmpty();
-    assertThat(web.administer(new Command.ConfirmRestore(List.of()))).isEmpty();
+    assertThat(web.administer(TestStores.enablingAll())).isEmpty();
 
     assertThat(enabled()).isEmpty();
   }
@@ -200,7 +200,7 @@ class JoinedKeysTest {
       } else {
         web.stores.backUp();
         web.stores.restore();
-        assertThat(web.administer(new Command.ConfirmRestore(List.of()))).isEmpty();
+        assertThat(web.administer(TestStores.enablingAll())).isEmpty();
       }
     }
 

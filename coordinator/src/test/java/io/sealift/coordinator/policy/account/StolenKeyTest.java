@@ -19,6 +19,7 @@ import io.sealift.coordinator.decision.FakeRegions;
 import io.sealift.coordinator.decision.TestAccounts;
 import io.sealift.coordinator.decision.TestName;
 import io.sealift.coordinator.decision.TestRule;
+import io.sealift.coordinator.decision.TestStores;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;
@@ -124,7 +125,7 @@ class StolenKeyTest {
     web.stores.restore();
     web.work();
 
-    cluster.done(Account.FIRST_ADMINISTRATOR, new Command.ConfirmRestore(List.of(CI)));
+    cluster.done(Account.FIRST_ADMINISTRATOR, TestStores.enablingAll(CI));
     web.pass(WEEK);
 
     assertThat(web.availableIn(SOUTH)).containsExactly(1, 2, 3, 4, 5, 6);

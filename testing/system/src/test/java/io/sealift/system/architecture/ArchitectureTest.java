@@ -118,6 +118,7 @@ class ArchitectureTest {
             "JoinedMachineAccessKeys.accounts", // Accounts, when a region is replaced or removed.
             "KeyDirectiveFactory.all", // Keys, once at a takeover.
             "KeyDirectiveFactory.changed", // Regions, at each step of a restore.
+            "SuspendedRightsDecider.requireKnownRights", // The shares, once for each confirmation.
             "JournalLossDetector.suspend", // Everything, once for each loss.
             "LostRevocationRestorer.disable", // Accounts, for a key that a restore has lost.
             "VersionNumbering.hasReadAll", // Regions, for a new version after a restore.

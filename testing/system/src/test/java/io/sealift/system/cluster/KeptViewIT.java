@@ -124,7 +124,7 @@ class KeptViewIT {
     newer.assertOpens(laterDisk, later);
     host.assertOpens(disk, image);
 
-    cluster.client().output("confirm-restore", "--yes");
+    cluster.client().output("confirm-restore", "--yes", "--enable", "all");
 
     branch.awaitCaughtUp();
     assertFails(newer.diskKey(laterDisk), "the access key is unknown");

@@ -83,7 +83,7 @@ class KeptClusterIT {
       cluster
           .attempt(ADMINISTRATOR, "login " + url + " --ca ./north/tls/coordinator/ca.pem", key)
           .succeeded();
-      cluster.await(ADMINISTRATOR, "confirm-restore --yes");
+      cluster.await(ADMINISTRATOR, "confirm-restore --yes --enable all");
 
       assertHeadOfficeServes(cluster);
       // A restore leaves out 1,000 numbers, because a site may have versions that the backup lacks.

@@ -385,24 +385,43 @@ class ConsolePagesIT {
   }
 
   @Test
-  void aRestoreIsConfirmedWithoutTheRightsThatWereWithdrawn() throws Exception {
+  void aRestoreIsConfirmedWithOnlyTheRightsThatTheUserNames() throws Exception {
     ConsoleUser user = at("#/overview?restored");
     assertThat(user.page().locator(".restore tbody")).hasCount(2);
     user.examine("restore");
     user.button("Review").click();
     assertThat(user.page().locator("dialog")).containsText("Will be deleted: 9, 10");
-    assertThat(user.page().getByLabel("pve1 · ci · pull web")).isChecked();
-    user.page().getByLabel("for contractor").uncheck();
+    assertThat(user.page().getByLabel("pve1 · ci · pull web").locator("option:checked"))
+        .hasText("Stays suspended");
+    user.page().getByLabel("for contractor").selectOption("except");
+    user.page().getByLabel("eu-dublin doubtful").selectOption("enable");
     user.examine("restore-confirm");
     user.confirm();
 
     user.page()
         .waitForCondition(() -> Boolean.TRUE.equals(user.page().evaluate("sent.length === 2")));
     List<String> except = List.of("m-1:contractor");
+    List<String> enable = List.of("region:eu-dublin");
     assertThat(user.page().evaluate("sent"))
         .as("the sites are admitted before the keys")
         .isEqualTo(
-            List.of(Map.of("except", except, "onlyRegions", true), Map.of("except", except)));
+            List.of(
+                Map.of("enable", enable, "except", except, "onlyRegions", true),
+                Map.of("enable", enable, "except", except)));
+  }
+
+  @Test
+  void rightsThatStaySuspendedCanBeEnabledLater() throws Exception {
+    ConsoleUser user = at("#/overview?suspended");
+    user.button("Review").click();
+    user.page().getByLabel("pve1 · ci · pull web").selectOption("enable");
+    user.examine("restore-rights");
+    user.confirm();
+
+    user.page()
+        .waitForCondition(() -> Boolean.TRUE.equals(user.page().evaluate("sent.length === 1")));
+    assertThat(user.page().evaluate("sent[0].enable"))
+        .isEqualTo(List.of("ak-7dq2m4x9c1t5v8e3n6fh"));
   }
 
   @Test

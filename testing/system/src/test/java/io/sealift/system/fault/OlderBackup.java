@@ -50,7 +50,7 @@ record OlderBackup(Operator operator, String deleted, SavedBackup backup) implem
         .as("an access key of the backup, before the confirmation")
         .cause()
         .isInstanceOf(RestFailure.class);
-    operator.insist("confirm-restore", "--yes");
+    operator.insist("confirm-restore", "--yes", "--enable", "all");
     operator.await("the old access key works again", () -> withOldKey.get("/v1/images"));
     operator.awaitStatus(deleted, "LOST");
     operator.insist("image", "delete", deleted);

@@ -81,7 +81,7 @@ public final class JoinedSites extends ProcessCluster {
     String key = Files.readString(server.resolve("coordinator/administrator.env"));
     String authority = server.resolve("tls/ca/ca.pem").toString();
     Terminal.runHere(environment(), key, "login", url, "--ca", authority).succeeded();
-    run("confirm-restore", "--yes");
+    run("confirm-restore", "--yes", "--enable", "all");
   }
 
   public int kafkaPort() {

@@ -268,7 +268,7 @@ class FirstUpgradeIT {
       office.run("cp $(sealift backup create | sed -n 's/.*last backup is //p') new.backup");
       assertThat(publish(7)).contains("web:7 is released");
 
-      restore("new.backup");
+      restore("new.backup", "--yes --enable all");
 
       for (Machine branch : branches()) {
         for (int version : List.of(2, 6, 7)) {
@@ -287,19 +287,19 @@ class FirstUpgradeIT {
 
     void takeTheHeadOfficeBack() throws IOException {
       office.run("apt install --allow-downgrades /mnt/old.deb </dev/null");
-      restore("old.backup");
+      restore("old.backup", "--yes");
       await().untilAsserted(() -> office.run("sealift image export web:2 -r north -o back.raw"));
       office.run("cmp back.raw /mnt/web-2.raw");
     }
 
     /** Restores and confirms a backup of the head office with the commands of the guide. */
-    private void restore(String backup) throws IOException {
+    private void restore(String backup, String confirmation) throws IOException {
       for (PageCommands.Block block : PageCommands.blocks(GUIDE)) {
         if (block.section().equals("Go back") && block.isSession()) {
           office.run(
               block.commands().stream()
                   .map(line -> line.replace("old.backup", backup))
-                  .map(line -> line.replace("confirm-restore", "confirm-restore --yes"))
+                  .map(line -> line.replace("confirm-restore", "confirm-restore " + confirmation))
                   .toList());
         }
       }

@@ -151,7 +151,7 @@ class LostStateIT {
 
   /** Names no exception, so only the sites' proofs keep the revocations. */
   private String confirm() {
-    String output = office().run("sealift confirm-restore --yes");
+    String output = office().run("sealift confirm-restore --yes --enable all");
     assertThat(output).contains("has lost decisions");
     return output;
   }

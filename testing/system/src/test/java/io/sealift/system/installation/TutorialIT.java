@@ -276,6 +276,8 @@ class TutorialIT {
     assertThat(office.fail("sealift restore cut.backup --recovery-key " + KEY)).contains("damaged");
     office.run("test ! -e /etc/sealift/tls/coordinator");
     restore.stream().filter(typed -> typed.machine().equals("north")).forEach(this::type);
+    // Two sites cannot clear the hosts' access keys, so the command for them is printed.
+    office.run("$(sealift confirm-restore | grep -- '--yes --enable')");
 
     awaitAtTheOffice("sealift status | grep 'accept-store north'");
     follow("Get the head office's images back");

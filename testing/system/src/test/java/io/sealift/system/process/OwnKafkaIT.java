@@ -115,7 +115,8 @@ class OwnKafkaIT {
             + INIT);
     sealift.startCoordinator("tenant", "north,south");
     sealift.awaitOutput(
-        "sealift confirm-restore --yes && sealift image export web -r east -o restored.raw --force"
+        "sealift confirm-restore --yes --enable all"
+            + " && sealift image export web -r east -o restored.raw --force"
             + " && cmp disk.raw restored.raw && echo same",
         "same");
   }

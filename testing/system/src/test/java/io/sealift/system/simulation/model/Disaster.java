@@ -198,7 +198,9 @@ final class Disaster {
 
   private void confirm() {
     if (UnconfirmedImageName.waitingSince(view).isPresent()) {
-      cluster.command(ADMIN, new Command.ConfirmRestore(List.of()));
+      cluster.command(
+          ADMIN,
+          new Command.ConfirmRestore(List.of(), Optional.empty(), Optional.of(List.of("all"))));
     }
   }
 

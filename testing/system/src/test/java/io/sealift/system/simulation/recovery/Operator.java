@@ -164,14 +164,15 @@ public final class Operator {
   }
 
   /**
-   * Works as {@code confirm-restore --yes}: admits the sites, waits for their proofs, and enables
-   * the other rights.
+   * Works as {@code confirm-restore --yes --enable all}: admits the sites, waits for their proofs,
+   * and enables the other rights.
    */
   public void confirmRestore() throws IOException, InterruptedException {
     List<RegionId> suspended = office.call(RecoveryApi.GET_RESTORE).suspendedRegions();
+    Optional<List<String>> all = Optional.of(List.of(RecoveryApi.Confirmation.ALL));
     office.call(
         RecoveryApi.CONFIRM_RESTORE,
-        new RecoveryApi.Confirmation(Optional.empty(), Optional.of(true)));
+        new RecoveryApi.Confirmation(Optional.empty(), Optional.of(true), all));
     cluster
         .simulation()
         .runUntil(
@@ -182,7 +183,7 @@ public final class Operator {
             PROOF_TIMEOUT);
     office.call(
         RecoveryApi.CONFIRM_RESTORE,
-        new RecoveryApi.Confirmation(Optional.empty(), Optional.empty()));
+        new RecoveryApi.Confirmation(Optional.empty(), Optional.empty(), all));
   }
 
   /**

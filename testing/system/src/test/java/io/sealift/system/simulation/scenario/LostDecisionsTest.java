@@ -16,6 +16,7 @@ import io.sealift.protocol.api.VersionApi;
 import io.sealift.runtime.json.StrictJson;
 import io.sealift.security.signature.AccessKey;
 import io.sealift.system.simulation.SimulatedImages;
+import io.sealift.system.simulation.office.MemoryAcls;
 import io.sealift.system.simulation.site.SimulatedSite;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -121,6 +122,32 @@ class LostDecisionsTest extends JoinedClusterScenario {
     assertThatCode(() -> office.call(other, RegionApi.LIST_REGIONS)).doesNotThrowAnyException();
     assertThatThrownBy(() -> office.call(stolen, RegionApi.LIST_REGIONS))
         .isInstanceOf(RestFailure.class);
+  }
+
+  @Test
+  void aConfirmationWithoutNamesGivesNoSiteItsAccessBack() throws Exception {
+    operator.copyOfficeFiles();
+    importBuild(2);
+    awaitEverywhere(2);
+    rollBackWhileBranchesAreCutOff(() -> true);
+
+    office.call(
+        RecoveryApi.CONFIRM_RESTORE,
+        new RecoveryApi.Confirmation(Optional.empty(), Optional.empty(), Optional.empty()));
+    importBuild(3);
+    cluster.run(SETTLING);
+
+    awaitProblem("RIGHTS_SUSPENDED");
+    assertThat(office.call(RecoveryApi.GET_RESTORE).suspendedRegions()).contains(shop().region());
+    assertThat(MemoryAcls.admitted(cluster.broker())).noneMatch(user -> user.contains("shop"));
+    assertThat(availableAt(shop(), 3)).isEmpty();
+
+    operator.confirmRestore();
+
+    awaitEverywhere(3);
+    cluster.run(SETTLING);
+    assertThat(operator.knowledge().ask(shop(), operator.login(shop().region()).orElseThrow()))
+        .anyMatch(entry -> entry.image().version() == 3);
   }
 
   @Test
