@@ -42,7 +42,6 @@ nav:
       - docs/guides/access.md
       - docs/guides/signing.md
       - docs/guides/keys.md
-      - docs/guides/vault.md
       - SECURITY.md
   - Operations:
       - docs/guides/console.md
@@ -93,7 +92,6 @@ nav:
       - docs/reference/container-images.md
       - docs/reference/threat-model.md
       - docs/reference/transfer.md
-      - docs/reference/vault.md
       - docs/reference/versions.md
       - docs/reference/image-server.md
   - Development:

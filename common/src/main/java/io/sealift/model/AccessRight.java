@@ -4,9 +4,9 @@ import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonValue;
 
 /**
- * Names something that a ticket depends on: {@code access-key/ID}, {@code key/ID}, {@code image/ID}
- * or {@code share/ID}. When such a right is withdrawn, for example by disabling the key or revoking
- * the share, all tickets that list it become invalid.
+ * Names something that a ticket depends on: {@code access-key/ID}, {@code sign-ins/ID/N}, {@code
+ * key/ID}, {@code image/ID} or {@code share/ID}. When such a right is withdrawn, for example by
+ * disabling the key or revoking the share, all tickets that list it become invalid.
  */
 public record AccessRight(@JsonValue String name) {
   private static final String ACCESS_KEY_PREFIX = "access-key/";
@@ -21,6 +21,14 @@ public record AccessRight(@JsonValue String name) {
 
   public static AccessRight accessKey(String accessKeyId) {
     return new AccessRight(ACCESS_KEY_PREFIX + accessKeyId);
+  }
+
+  /**
+   * Names the time in which an access key stays enabled. Unlike {@link #accessKey}, this right
+   * never returns.
+   */
+  public static AccessRight signIns(String accessKeyId, long generation) {
+    return new AccessRight("sign-ins/%s/%d".formatted(accessKeyId, generation));
   }
 
   public boolean namesAccessKey() {

@@ -30,6 +30,8 @@ import java.util.Optional;
  *     only for a new version's job, and a known kind of disk
  * @param allowedDefects the defects of the version before, which the next one may have too; present
  *     in a check if the coordinator accepts {@code allow} and the finding {@code layout}
+ * @param olderVersion the older version that has the same build; only with {@code OLDER_VERSION}
+ *     and {@code NEW_VERSION}
  */
 @RecordBuilder
 public record ImportAnswer(
@@ -44,7 +46,8 @@ public record ImportAnswer(
     Optional<ToSign> toSign,
     Optional<Boolean> comparesDisks,
     Optional<Integer> sharedPercent,
-    Optional<List<DiskLayout.DiskDefect>> allowedDefects)
+    Optional<List<DiskLayout.DiskDefect>> allowedDefects,
+    Optional<Integer> olderVersion)
     implements ImportAnswerBuilder.With {
 
   public ImportAnswer {
@@ -72,7 +75,14 @@ public record ImportAnswer(
      * The request has no disk digests, and the coordinator does not recognize the file. The client
      * must hash the file's disks, and repeat the request with their digests.
      */
-    DISKS_NEEDED
+    DISKS_NEEDED,
+
+    /**
+     * The file comes from a URL, and equals an older version. Nothing is created. {@code version}
+     * and {@code imageId} are those of the name's current version, whose image may be in another
+     * region.
+     */
+    OLDER_VERSION
   }
 
   /**

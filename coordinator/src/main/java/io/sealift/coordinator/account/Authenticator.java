@@ -2,7 +2,6 @@ package io.sealift.coordinator.account;
 
 import io.sealift.coordinator.account.AuthenticationResult.SignatureInfo;
 import io.sealift.coordinator.account.CredentialLookup.Credential;
-import io.sealift.coordinator.account.CredentialLookup.Status;
 import io.sealift.coordinator.query.ClusterStateReplica;
 import io.sealift.model.Hex;
 import io.sealift.model.ReadableTime;
@@ -240,8 +239,13 @@ public final class Authenticator {
     return isSignedWith.test(credential.secret()) ? credential.identity() : Optional.empty();
   }
 
-  public boolean isEnabled(String accessKeyId) {
-    return replica.read(state -> credentials.find(state, accessKeyId)).status() == Status.ENABLED;
+  /** Whether the caller's access key was enabled all the time since it was authenticated. */
+  public boolean hasStayedEnabled(CallerIdentity caller) {
+    return replica
+        .read(state -> credentials.find(state, caller.accessKeyId()))
+        .identity()
+        .filter(current -> current.generation() == caller.generation())
+        .isPresent();
   }
 
   public AuthFailureLimiter failureLimiter() {

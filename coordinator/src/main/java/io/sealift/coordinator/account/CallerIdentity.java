@@ -19,6 +19,8 @@ import java.util.Optional;
  *     with another scope is at most an operator
  * @param accessKeyId the key that signed the request, or that its token or session belongs to
  * @param hasSigned false for a token or a session
+ * @param generation see {@link Account.StoredAccessKey#generation}; 0 if the key was never enabled
+ *     again
  */
 public record CallerIdentity(
     AccountId account,
@@ -26,7 +28,8 @@ public record CallerIdentity(
     String accessKeyId,
     boolean hasSigned,
     Optional<AccessScope> scope,
-    Optional<Instant> expiresAt) {
+    Optional<Instant> expiresAt,
+    long generation) {
   /** The caller of endpoints that need no authentication. */
   public static final CallerIdentity ANONYMOUS =
       new CallerIdentity(
@@ -35,7 +38,8 @@ public record CallerIdentity(
           "",
           false,
           Optional.empty(),
-          Optional.empty());
+          Optional.empty(),
+          0);
 
   static CallerIdentity of(Account account, Account.StoredAccessKey key) {
     AccountRole role =
@@ -46,11 +50,17 @@ public record CallerIdentity(
                     : AccountRole.VIEWER)
             .orElse(account.role());
     return new CallerIdentity(
-        account.accountId(), role, key.id(), true, key.scope(), key.expiresAt());
+        account.accountId(),
+        role,
+        key.id(),
+        true,
+        key.scope(),
+        key.expiresAt(),
+        key.generation().orElse(0L));
   }
 
   CallerIdentity unsigned() {
-    return new CallerIdentity(account, role, accessKeyId, false, scope, expiresAt);
+    return new CallerIdentity(account, role, accessKeyId, false, scope, expiresAt, generation);
   }
 
   public boolean mayChange() {

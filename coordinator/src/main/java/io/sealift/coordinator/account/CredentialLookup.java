@@ -7,6 +7,8 @@ import io.sealift.coordinator.state.SuspendedRight;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.protocol.api.RefusalReason;
 import io.sealift.protocol.api.RefusedException;
+import io.sealift.security.signature.Hmacs;
+import java.time.Instant;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,10 +30,29 @@ final class CredentialLookup {
 
   /** A key as the journal stores it. The identity is empty if the key is disabled or unknown. */
   record SealedCredential(
-      Optional<CallerIdentity> identity, Status status, String accessKeyId, String sealedSecret) {}
+      Optional<CallerIdentity> identity,
+      Status status,
+      String accessKeyId,
+      String sealedSecret,
+      Optional<Instant> disabledAt) {}
 
   /** A key with its unsealed secret. The identity is empty if the key is disabled or unknown. */
-  record Credential(Optional<CallerIdentity> identity, Status status, String secret) {
+  record Credential(
+      Optional<CallerIdentity> identity,
+      Status status,
+      String secret,
+      Optional<Instant> disabledAt) {
+    /**
+     * Returns the secret that signs sessions, sign-in links and tokens. It changes with the key's
+     * generation, which ends them all for good.
+     */
+    String signInSecret() {
+      long generation = identity.map(CallerIdentity::generation).orElse(0L);
+      return generation == 0
+          ? secret
+          : Hmacs.hmacSha256Hex(secret, "SEALIFT-SIGN-INS-V1", String.valueOf(generation));
+    }
+
     /**
      * Returns the caller's identity if the access key is enabled and the signature matches, and
      * otherwise refuses the request. An unknown key, a disabled key and a wrong signature get the
@@ -64,7 +85,8 @@ final class CredentialLookup {
   CredentialLookup(SecretSealer sealer) {
     this.sealer = sealer;
     this.dummyCredential =
-        new SealedCredential(Optional.empty(), Status.UNKNOWN, DUMMY, sealer.seal(DUMMY, DUMMY));
+        new SealedCredential(
+            Optional.empty(), Status.UNKNOWN, DUMMY, sealer.seal(DUMMY, DUMMY), Optional.empty());
   }
 
   /**
@@ -96,14 +118,16 @@ final class CredentialLookup {
           Optional.of(CallerIdentity.of(account, key)),
           Status.ENABLED,
           key.id(),
-          key.sealedSecret());
+          key.sealedSecret(),
+          key.disabledAt());
     }
     boolean isSuspended = state.find(SuspendedRight.AccessKey.key(key.id())).isPresent();
     return new SealedCredential(
         Optional.empty(),
         isSuspended ? Status.SUSPENDED : Status.DISABLED,
         key.id(),
-        key.sealedSecret());
+        key.sealedSecret(),
+        key.disabledAt());
   }
 
   Credential unseal(SealedCredential sealed) {
@@ -113,9 +137,9 @@ final class CredentialLookup {
           .atError()
           .addKeyValue("accessKeyId", sealed.accessKeyId())
           .log("access key was sealed under another key file");
-      return new Credential(Optional.empty(), Status.UNKNOWN, DUMMY);
+      return new Credential(Optional.empty(), Status.UNKNOWN, DUMMY, Optional.empty());
     }
-    return new Credential(sealed.identity(), sealed.status(), secret.get());
+    return new Credential(sealed.identity(), sealed.status(), secret.get(), sealed.disabledAt());
   }
 
   /**

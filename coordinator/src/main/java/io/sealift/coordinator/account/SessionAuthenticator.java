@@ -18,7 +18,8 @@ import java.util.concurrent.CompletionStage;
  *
  * <p>A session's token contains the whole session, so every coordinator can check it. An ended
  * session is recorded as a used nonce until its last token expires. All coordinators read these
- * nonces. A session also ends when its access key is disabled or deleted.
+ * nonces. A session also ends when its access key is disabled or deleted, and enabling the key does
+ * not revive it.
  */
 public final class SessionAuthenticator {
   public static final Duration VALIDITY = Duration.ofMinutes(30);
@@ -51,8 +52,8 @@ public final class SessionAuthenticator {
   }
 
   /**
-   * Creates a session's first token from the access key that a user has entered, without checking
-   * that key. Pass the token to {@link #signIn}, which fails if the secret was wrong.
+   * Creates a token from the access key that a user has entered, without checking that key. Pass
+   * the token to {@link #signIn}, which fails if the secret was wrong.
    */
   public static SessionToken unverifiedToken(AccessKey enteredKey, String sessionId, Instant now) {
     Instant signedInAt = now.truncatedTo(ChronoUnit.SECONDS);
@@ -86,7 +87,7 @@ public final class SessionAuthenticator {
           "authorization", "links can be created only with an access key");
     }
     return SignInLink.of(
-        new AccessKey(caller.accessKeyId(), credential.secret()),
+        new AccessKey(caller.accessKeyId(), credential.signInSecret()),
         linkId,
         now.plus(caller.capToKeyExpiry(LINK_VALIDITY, now)).truncatedTo(ChronoUnit.SECONDS));
   }
@@ -103,7 +104,7 @@ public final class SessionAuthenticator {
     AuthenticationResult.SignatureInfo signatureInfo =
         new AuthenticationResult.SignatureInfo(
             link.accessKeyId(), USED_LINK_PREFIX + link.linkId(), link.expires());
-    if (!link.isSignedWith(credential.secret())
+    if (!link.isSignedWith(credential.signInSecret())
         || credential.identity().isEmpty()
         || !now.isBefore(link.expires())
         || link.expires().isAfter(now.plus(LINK_VALIDITY).plus(MAX_CLOCK_SKEW))
@@ -126,13 +127,13 @@ public final class SessionAuthenticator {
   }
 
   /**
-   * Creates the first token of a session for a caller who has presented a valid one-time sign-in
-   * link.
+   * Creates the first token of a session for a caller who has presented a valid access key or
+   * sign-in link.
    */
   public SessionToken start(CallerIdentity caller, String sessionId, Instant now) {
     return unverifiedToken(
         new AccessKey(
-            caller.accessKeyId(), credentials.read(replica, caller.accessKeyId()).secret()),
+            caller.accessKeyId(), credentials.read(replica, caller.accessKeyId()).signInSecret()),
         sessionId,
         now);
   }
@@ -143,7 +144,7 @@ public final class SessionAuthenticator {
    * authenticated it.
    */
   public String pageSecret(SessionToken token) {
-    return token.pageSecret(credentials.read(replica, token.accessKeyId()).secret());
+    return token.pageSecret(credentials.read(replica, token.accessKeyId()).signInSecret());
   }
 
   /**
@@ -154,7 +155,8 @@ public final class SessionAuthenticator {
    */
   public AuthenticationResult authenticate(SessionToken token, String pageSecret, Instant now) {
     AuthenticationResult authentication = authenticate(token, now);
-    if (!token.hasPageSecret(credentials.read(replica, token.accessKeyId()).secret(), pageSecret)) {
+    if (!token.hasPageSecret(
+        credentials.read(replica, token.accessKeyId()).signInSecret(), pageSecret)) {
       throw invalidSession();
     }
     return authentication;
@@ -168,7 +170,7 @@ public final class SessionAuthenticator {
    */
   public AuthenticationResult authenticate(SessionToken token, Instant now) {
     Credential credential = credentials.read(replica, token.accessKeyId());
-    boolean matches = token.isSignedWith(credential.secret());
+    boolean matches = token.isSignedWith(credential.signInSecret());
     boolean isWithinValidity =
         now.isBefore(token.expires())
             && !token.expires().isAfter(now.plus(VALIDITY).plus(MAX_CLOCK_SKEW))
@@ -199,7 +201,8 @@ public final class SessionAuthenticator {
     boolean isDue = token.expires().isBefore(now.plus(RENEWAL_THRESHOLD));
     return isDue && newExpiry.isAfter(token.expires())
         ? Optional.of(
-            token.withExpiry(newExpiry, credentials.read(replica, token.accessKeyId()).secret()))
+            token.withExpiry(
+                newExpiry, credentials.read(replica, token.accessKeyId()).signInSecret()))
         : Optional.empty();
   }
 

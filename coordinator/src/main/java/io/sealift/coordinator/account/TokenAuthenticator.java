@@ -2,6 +2,7 @@ package io.sealift.coordinator.account;
 
 import io.sealift.coordinator.account.CredentialLookup.Credential;
 import io.sealift.coordinator.query.ClusterStateReplica;
+import io.sealift.model.ReadableTime;
 import io.sealift.protocol.api.RefusalReason;
 import io.sealift.protocol.api.RefusedException;
 import io.sealift.security.signature.AccessKey;
@@ -40,7 +41,8 @@ public final class TokenAuthenticator {
     Credential credential = credentials.read(replica, identity.accessKeyId());
     return credential.identity().equals(Optional.of(identity))
         ? Optional.of(
-            BearerToken.of(new AccessKey(identity.accessKeyId(), credential.secret()), expires))
+            BearerToken.of(
+                new AccessKey(identity.accessKeyId(), credential.signInSecret()), expires))
         : Optional.empty();
   }
 
@@ -63,14 +65,32 @@ public final class TokenAuthenticator {
     BearerToken token =
         parseToken(authorization).orElseThrow(() -> unauthenticated("the token is invalid"));
     Credential credential = credentials.read(replica, token.accessKeyId());
-    boolean matches = token.isSignedWith(credential.secret());
-    if (!matches || credential.identity().isEmpty()) {
+    boolean isOfThisGeneration = token.isSignedWith(credential.signInSecret());
+    boolean isSelfMade = token.isSignedWith(credential.secret());
+    if (!(isOfThisGeneration || isSelfMade) || credential.identity().isEmpty()) {
       throw unauthenticated("the token is invalid");
     }
     if (!now.isBefore(token.expires()) || token.expires().isAfter(now.plus(MAX_VALIDITY))) {
       throw unauthenticated("the token has expired, or is valid for more than an hour");
     }
+    if (!isOfThisGeneration) {
+      credential.disabledAt().ifPresent(at -> requireCreatedAfter(at, token, now));
+    }
     return AuthenticationResult.reusable(credential.identity().get());
+  }
+
+  /**
+   * A token that a client has created shows only its expiry. It is certainly younger than the
+   * disabling of its key only if it would have been valid for too long at that time. A time far
+   * ahead came from a wrong clock.
+   */
+  private static void requireCreatedAfter(Instant disabledAt, BearerToken token, Instant now) {
+    Instant lastOldExpiry = disabledAt.plus(MAX_VALIDITY);
+    if (!token.expires().isAfter(lastOldExpiry) && disabledAt.isBefore(now.plus(MAX_VALIDITY))) {
+      throw unauthenticated(
+          "the token may be from before its access key was disabled; create one that expires after %s, or get one from POST /v1/tokens"
+              .formatted(ReadableTime.utc(lastOldExpiry)));
+    }
   }
 
   private static RefusedException unauthenticated(String text) {

@@ -87,7 +87,7 @@ record CatalogDecider(DecisionContext context) implements Decider {
           new AccountCommandValidator(state(), caller).addKey(add);
       case AccountCommand.RecordKeyUses uses -> AccountCommandValidator.recordUses(state(), uses);
       case AccountCommand.ChangeAccessKey change ->
-          new AccountCommandValidator(state(), caller).changeKey(change);
+          new AccountCommandValidator(state(), caller).changeKey(change, now());
       case AccountCommand.AddWebhook add -> {
         new AccountScopedLookup(state(), caller).requireAdministrator();
         yield new CatalogChange(add.webhook().webhookId(), List.of(add.webhook()), List.of());

@@ -32,6 +32,7 @@ import io.sealift.coordinator.policy.OperationValidator;
 import io.sealift.coordinator.policy.QuotaValidator;
 import io.sealift.coordinator.policy.RequestFieldValidator;
 import io.sealift.coordinator.policy.account.CopyKeyRestrictions;
+import io.sealift.coordinator.policy.account.PushKeyRestrictions;
 import io.sealift.coordinator.policy.catalog.KeyChangeValidator;
 import io.sealift.coordinator.policy.copy.CopyRequestValidator;
 import io.sealift.coordinator.state.CommandOutcome;
@@ -118,6 +119,7 @@ record CommandDecider(DecisionContext context) implements Decider {
       throw RefusedException.notPermitted("authorization", "this access key is disabled");
     }
     CopyKeyRestrictions.requireCommand(state(), accessKeyId, command);
+    new PushKeyRestrictions(state(), accessKeyId).requireCommand(command);
   }
 
   private HostReportDecider hostReports(CommandMessage message) {

@@ -189,9 +189,12 @@ record RestAuthenticator(
     SessionToken token =
         SessionAuthenticator.unverifiedToken(
             new AccessKey(id, secret), ids.next(), clock.instant());
+    SessionAuthenticator sessions = authenticator.sessions();
+    AuthenticationResult authentication =
+        pipeline.authenticate(exchange, audit, now -> sessions.signIn(token));
     return signedIn(
-        pipeline.authenticate(exchange, audit, now -> authenticator.sessions().signIn(token)),
-        token);
+        authentication,
+        sessions.start(authentication.identity(), token.sessionId(), token.signedInAt()));
   }
 
   private static Caller signedIn(AuthenticationResult authentication, SessionToken token) {
@@ -241,8 +244,7 @@ record RestAuthenticator(
       return false;
     }
     if (caller.session().isEmpty() && !TokenAuthenticator.isToken(caller.authorization())) {
-      return caller.authentication().isEmpty()
-          || authenticator.isEnabled(caller.identity().accessKeyId());
+      return caller.authentication().isEmpty() || authenticator.hasStayedEnabled(caller.identity());
     }
     try {
       var _ =

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** An account with its role and its access keys. Images, keys and jobs belong to accounts. */
 @RecordBuilder
@@ -34,12 +35,31 @@ public record Account(
   public Set<AccessRight> rights() {
     return accessKeys.stream()
         .filter(StoredAccessKey::enabled)
-        .map(key -> AccessRight.accessKey(key.id()))
+        .flatMap(key ->
+            Stream.of(
+                AccessRight.accessKey(key.id()),
+                AccessRight.signIns(key.id(), key.generation().orElse(0L))))
         .collect(Collectors.toUnmodifiableSet());
   }
 
   public Optional<StoredAccessKey> accessKey(String id) {
     return accessKeys.stream().filter(key -> key.id().equals(id)).findFirst();
+  }
+
+  /**
+   * Returns this account as the replacement of {@code before}: each key that is enabled again gets
+   * a new {@link StoredAccessKey#generation}.
+   */
+  public Account replacing(Account before, Instant time) {
+    return withAccessKeys(
+        accessKeys.stream()
+            .map(key -> before.accessKey(key.id()).map(old -> key.replacing(old, time)).orElse(key))
+            .toList());
+  }
+
+  public Account withKeyDisabled(String id, Instant now) {
+    return withAccessKeys(
+        accessKeys.stream().map(key -> key.id().equals(id) ? key.disabled(now) : key).toList());
   }
 
   public Account withKeyEnabled(String id, boolean enabled) {
@@ -63,6 +83,9 @@ public record Account(
    * @param kafka true for the key of a Kafka producer; otherwise absent
    * @param expired true once the engine has applied the key's expiry to its records; otherwise
    *     absent
+   * @param generation changes whenever the key is enabled again. Sessions, tokens and tickets
+   *     belong to one generation, so none of them comes back
+   * @param disabledAt when the key was last disabled; a restore's suspension does not count
    */
   @RecordBuilder
   public record StoredAccessKey(
@@ -74,7 +97,9 @@ public record Account(
       Optional<String> description,
       Optional<RegionId> joinedRegion,
       Optional<Boolean> kafka,
-      Optional<Boolean> expired)
+      Optional<Boolean> expired,
+      Optional<Long> generation,
+      Optional<Instant> disabledAt)
       implements AccountStoredAccessKeyBuilder.With {
     /**
      * Limits a producer's key to copies. Release 0.2.0 stored such keys without a scope, so this
@@ -106,12 +131,27 @@ public record Account(
           description,
           Optional.empty(),
           Optional.empty(),
+          Optional.empty(),
+          Optional.empty(),
           Optional.empty());
     }
 
     /** A key with all rights of its account, which does not expire. */
     public StoredAccessKey(String id, String sealedSecret, boolean enabled) {
       this(id, sealedSecret, enabled, Optional.empty(), Optional.empty(), Optional.empty());
+    }
+
+    public StoredAccessKey disabled(Instant now) {
+      return withEnabled(false)
+          .withDisabledAt(enabled ? Optional.of(now) : disabledAt.or(() -> Optional.of(now)));
+    }
+
+    /** A generation comes from the time, because a counter would repeat itself after a restore. */
+    private StoredAccessKey replacing(StoredAccessKey before, Instant time) {
+      return withGeneration(
+          enabled && !before.enabled
+              ? Optional.of(Math.max(before.generation.orElse(0L) + 1, time.toEpochMilli()))
+              : before.generation);
     }
 
     /** Whether this key has a producer's certificate for Kafka. */

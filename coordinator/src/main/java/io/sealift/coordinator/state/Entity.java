@@ -56,6 +56,7 @@ public sealed interface Entity
         PreexistingSnapshotsMarker,
         ImageNameRecord,
         HighestUsedVersion,
+        DeletedBuilds,
         Revocations,
         Share,
         UnconfirmedImageName,

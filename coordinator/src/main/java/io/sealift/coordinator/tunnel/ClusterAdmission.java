@@ -137,7 +137,7 @@ public record ClusterAdmission(
   }
 
   private boolean isValid(CallerIdentity user) {
-    return !user.hasExpired(clock.instant()) && authenticator.isEnabled(user.accessKeyId());
+    return !user.hasExpired(clock.instant()) && authenticator.hasStayedEnabled(user);
   }
 
   private static boolean isAgentPort(PortKind port) {

@@ -4,6 +4,7 @@ import io.sealift.coordinator.state.AccessKeyUse;
 import io.sealift.coordinator.state.AccessScope;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.BackupSigners;
+import io.sealift.coordinator.state.DeletedBuilds;
 import io.sealift.coordinator.state.DigestMismatch;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.FinishedRestore;
@@ -28,6 +29,7 @@ import io.sealift.coordinator.state.Revocations;
 import io.sealift.coordinator.state.Scrub;
 import io.sealift.coordinator.state.Share;
 import io.sealift.coordinator.state.SuspendedRight;
+import io.sealift.coordinator.state.TestDigests;
 import io.sealift.coordinator.state.UnconfirmedImageName;
 import io.sealift.coordinator.state.UnreadableSnapshotsMarker;
 import io.sealift.coordinator.state.Webhook;
@@ -41,8 +43,10 @@ import io.sealift.model.KeyRingId;
 import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotId;
 import io.sealift.model.StoreId;
+import io.sealift.model.digest.ImageDigest;
 import io.sealift.protocol.api.AccountRole;
 import io.sealift.protocol.api.BandwidthCalendar;
+import io.sealift.protocol.api.Build;
 import io.sealift.protocol.api.KeyPermission;
 import io.sealift.protocol.api.KeyRingCondition;
 import io.sealift.protocol.api.OpenEnum;
@@ -95,6 +99,16 @@ final class TestRecovery {
         "region-store-missing", store.missing(Optional.of(new StoreId("st-2")), TestEntities.AT));
     all.put("journal-revision", new JournalRevision("second", 42));
     all.put("ended-terms", new PastEngineTerms(List.of(new JournalHistory.Term("first", 40))));
+    all.put(
+        "deleted-builds",
+        new DeletedBuilds(new ImageNameId(new AccountId("acme"), "web"), List.of())
+            .plus(
+                3,
+                new Build(
+                    ImageDigest.of(List.of(TestDigests.disk(1 << 20, "old").digest())),
+                    Optional.of("UEFI"),
+                    Optional.empty(),
+                    Optional.empty())));
     all.put(
         "used-number", new HighestUsedVersion(new ImageNameId(new AccountId("acme"), "web"), 7));
     all.put(
@@ -213,6 +227,8 @@ final class TestRecovery {
                     Optional.of(TestEntities.AT),
                     Optional.of("pve1"),
                     Optional.of(new RegionId("south")),
+                    Optional.empty(),
+                    Optional.empty(),
                     Optional.empty(),
                     Optional.empty())),
             TestEntities.AT));

@@ -57,9 +57,10 @@ import picocli.CommandLine.Parameters;
     name = "import",
     description = {
       "Import a disk image file, a block device or standard input as the next version of its name.",
-      "If the newest version has the same digest, nothing changes. If only other regions have that"
-          + " version, the import fills it in this region, and ends a running copy. A withdrawn"
-          + " build is refused. If the import stops, run the same command again to continue."
+      "Nothing changes if the newest version has the same digest, or if a URL has an older version."
+          + " If only other regions have that version, the import fills it in this region, and ends"
+          + " a running copy. A withdrawn build is refused. If the import stops, run the same"
+          + " command again to continue."
     })
 public final class ImageImportCommand extends AbstractJobWatchingCommand {
   /**
@@ -228,7 +229,7 @@ public final class ImageImportCommand extends AbstractJobWatchingCommand {
       ImportResult result;
       if (response.transfer().isEmpty()) {
         result = finishWithoutUpload(client, request, response);
-        input.cacheDigest(request, result.digest());
+        input.cacheDigest(request, request.build().digest());
       } else {
         result = upload(client, disks, response);
       }
@@ -304,7 +305,7 @@ public final class ImageImportCommand extends AbstractJobWatchingCommand {
     ImageJson image = client.call(ImageApi.GET_IMAGE.of(response.imageId().orElseThrow()));
     printId(image.imageId());
     printNote(messages.upToDateMessage(image));
-    return ImportResult.of(image, cluster, 0, true);
+    return ImportResult.of(image, cluster, 0, response);
   }
 
   /** Uploads the missing segments, and waits for the import job to end. */
@@ -355,7 +356,7 @@ public final class ImageImportCommand extends AbstractJobWatchingCommand {
     if (image.version() == 1 && !response.outcome().is(Outcome.FILLS)) {
       suggest("copy it", "image copy", image.name(), "--to", "REGION");
     }
-    return ImportResult.of(image, cluster, upload.sentBytes(), false);
+    return ImportResult.of(image, cluster, upload.sentBytes(), response);
   }
 
   /**

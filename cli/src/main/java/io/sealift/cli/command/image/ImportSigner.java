@@ -46,15 +46,16 @@ final class ImportSigner {
   }
 
   /**
-   * Whether the request matches an existing version that this SSH key has already signed. It can be
-   * called before the disks are hashed.
+   * Whether the request matches an existing version that this SSH key has already signed, or needs
+   * no signature because it is outdated. It can be called before the disks are hashed.
    */
   boolean hasSigned(ImportRequest request) throws IOException, InterruptedException {
-    return client
-        .call(TransferApi.CHECK_IMPORT, request)
-        .toSign()
-        .filter(toSign -> toSign.signers().contains(key.fingerprint()))
-        .isPresent();
+    ImportAnswer check = client.call(TransferApi.CHECK_IMPORT, request);
+    return isOutdated(check)
+        || check
+            .toSign()
+            .filter(toSign -> toSign.signers().contains(key.fingerprint()))
+            .isPresent();
   }
 
   /**
@@ -63,7 +64,11 @@ final class ImportSigner {
    */
   ImportAnswer send(ImportRequest request, Sender sender)
       throws IOException, InterruptedException, CommandFailure {
-    PublisherStatement statement = fetchStatement(request);
+    ImportAnswer check = client.call(TransferApi.CHECK_IMPORT, request);
+    if (isOutdated(check)) {
+      return sender.send(request);
+    }
+    PublisherStatement statement = statementOf(request, check);
     for (int attempt = 1; ; attempt++) {
       String signature = key.sign(statement).armored();
       messages.accept(signedMessage(statement, key));
@@ -79,7 +84,9 @@ final class ImportSigner {
                   .formatted(request.name()),
               e);
         }
-        statement = validateNextStatement(statement, fetchStatement(request));
+        statement =
+            validateNextStatement(
+                statement, statementOf(request, client.call(TransferApi.CHECK_IMPORT, request)));
       }
     }
   }
@@ -104,11 +111,14 @@ final class ImportSigner {
     return next;
   }
 
-  private PublisherStatement fetchStatement(ImportRequest request)
-      throws IOException, InterruptedException, CommandFailure {
+  private static boolean isOutdated(ImportAnswer check) {
+    return check.outcome().is(ImportAnswer.Outcome.OLDER_VERSION);
+  }
+
+  private PublisherStatement statementOf(ImportRequest request, ImportAnswer check)
+      throws CommandFailure {
     ImportAnswer.ToSign toSign =
-        client
-            .call(TransferApi.CHECK_IMPORT, request)
+        check
             .toSign()
             .orElseThrow(() ->
                 CommandFailure.refused(

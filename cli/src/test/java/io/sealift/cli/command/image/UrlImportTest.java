@@ -9,6 +9,7 @@ import io.sealift.cli.CliRun;
 import io.sealift.cli.WithTransfers;
 import io.sealift.client.download.WebServer;
 import io.sealift.coordinator.api.MemoryCoordinator;
+import io.sealift.runtime.json.StrictJson;
 import io.sealift.security.authority.CertificateAuthority;
 import io.sealift.security.signature.AccessKey;
 import io.sealift.security.tls.TlsCertificate;
@@ -81,6 +82,83 @@ class UrlImportTest extends WithTransfers {
     server.close();
 
     assertEnded(importing(secretUrl, "--checksum", checksum), 4, "image release debian-12:2");
+  }
+
+  /**
+   * Imports version 1 from the URL, and version 2 from another file. Returns the id of version 2.
+   */
+  private String mirrorLagsBehindVersionTwo(String... options) throws IOException {
+    server.answer(file(DISK), file(DISK), file(DISK));
+    assertThat(importing(concat(new String[] {secretUrl}, options)).exitCode()).isZero();
+    return importing(disk("newer.raw", BLOCK, 0).toString(), "--name", "debian-12").out().strip();
+  }
+
+  @Test
+  void aUrlWithAnOlderVersionCreatesNothingAndNamesTheCurrentOne() throws Exception {
+    String current = mirrorLagsBehindVersionTwo("--no-checksum");
+
+    CliRun run = importing(secretUrl, "--no-checksum", "--wait", "--json");
+
+    assertThat(run.exitCode()).as(run.err()).isZero();
+    JsonNode result = StrictJson.mapper().readTree(run.out());
+    assertThat(result.path("imageId").asText()).isEqualTo(current);
+    assertThat(result.path("olderVersion").asInt()).isEqualTo(1);
+    assertThat(result.path("upToDate").asBoolean()).isTrue();
+    assertThat(imports()).hasSize(2);
+  }
+
+  @Test
+  void theChecksumOfAnOlderVersionEndsTheImportWithoutADownload() throws Exception {
+    String checksum = "sha256:" + sum("SHA-256");
+    mirrorLagsBehindVersionTwo("--checksum", checksum);
+
+    assertEnded(importing(secretUrl, "--checksum", checksum), 0, "debian-12:2 is up to date");
+    assertThat(server.seen).hasSize(1);
+  }
+
+  @Test
+  void aUrlWithADeletedOlderVersionCreatesNothingAndIsDownloadedOnce() throws Exception {
+    String checksum = "sha256:" + sum("SHA-256");
+    mirrorLagsBehindVersionTwo("--checksum", checksum);
+    json("image delete debian-12:1");
+
+    for (int night = 0; night < 2; night++) {
+      assertEnded(
+          importing(secretUrl, "--checksum", checksum), 0, "debian-12:1, which was deleted");
+    }
+    assertThat(server.seen).hasSize(2);
+    assertThat(imports()).hasSize(2);
+  }
+
+  @Test
+  void aUrlWithAWithdrawnOlderVersionIsRefused() throws Exception {
+    mirrorLagsBehindVersionTwo("--no-checksum");
+    json("image withdraw debian-12:1");
+
+    assertEnded(importing(secretUrl, "--no-checksum"), 4, "image release debian-12:1");
+  }
+
+  @Test
+  void aUrlThatWentBackAfterARollbackCreatesNothing() throws Exception {
+    mirrorLagsBehindVersionTwo("--no-checksum");
+    json("image withdraw debian-12:2");
+
+    assertEnded(importing(secretUrl, "--no-checksum"), 0, "debian-12:1 is up to date");
+  }
+
+  @Test
+  void aFileSaysWhichVersionItEqualsAndThenTheUrlIsUpToDate() throws Exception {
+    mirrorLagsBehindVersionTwo("--no-checksum");
+    Path reverted = Files.write(directory.resolve("debian-12.raw"), DISK);
+
+    assertEnded(
+        importing(reverted.toString()),
+        0,
+        "equals the older version debian-12:1; it is imported as debian-12:3, which becomes the"
+            + " latest");
+    assertThat(importing(secretUrl, "--no-checksum").err())
+        .contains("debian-12:3 is up to date")
+        .doesNotContain("older");
   }
 
   @Test

@@ -11,6 +11,7 @@ import io.sealift.coordinator.http.Response;
 import io.sealift.coordinator.http.RestCall;
 import io.sealift.coordinator.http.Routes;
 import io.sealift.coordinator.policy.QuotaValidator;
+import io.sealift.coordinator.policy.account.PushKeyRestrictions;
 import io.sealift.coordinator.policy.account.SeedKeyRestrictions;
 import io.sealift.coordinator.policy.copy.DeltaBaseSelector;
 import io.sealift.coordinator.policy.imports.ImportVersionMatcher;
@@ -97,7 +98,13 @@ public record ImportsResource(TransferTicketIssuer ticketIssuer) {
 
   private static ImportAnswer predictImport(
       ClusterState state, RestCall call, ImportRequest request) {
-    var matcher = new ImportVersionMatcher(state, call.account(), request, call.identity()::covers);
+    var matcher =
+        new ImportVersionMatcher(
+            state,
+            call.account(),
+            request,
+            call.identity()::covers,
+            new PushKeyRestrictions(state, call.identity().accessKeyId())::controls);
     return SeedKeyRestrictions.of(state, call.account(), call.identity().scope())
         .map(key -> matcher.toResponse(key.match(request)))
         .orElseGet(matcher::dryRun)
@@ -138,6 +145,7 @@ public record ImportsResource(TransferTicketIssuer ticketIssuer) {
 
   private static PendingUpload pendingUpload(
       ClusterState state, CallerIdentity caller, TargetCopy target) {
+    new PushKeyRestrictions(state, caller.accessKeyId()).requireControl(target.jobId());
     if (!(target.state() instanceof TargetState.Creating)) {
       throw RefusedException.conflict(
           "jobId", "the import accepts blocks only while it is CREATING");

@@ -81,7 +81,12 @@ public record TransferTicketIssuer(
    * image's encryption key if a user chose it. Withdrawing any of them invalidates the ticket.
    */
   static Set<AccessRight> rights(RestCall call, ImageId image, KeyReference key) {
-    Set<AccessRight> rights = new HashSet<>(Set.of(call.accessKey(), AccessRight.image(image)));
+    Set<AccessRight> rights =
+        new HashSet<>(
+            Set.of(
+                call.accessKey(),
+                AccessRight.signIns(call.identity().accessKeyId(), call.identity().generation()),
+                AccessRight.image(image)));
     if (key.isCustomerKey()) {
       rights.add(AccessRight.key(new KeyId(key.value())));
     }

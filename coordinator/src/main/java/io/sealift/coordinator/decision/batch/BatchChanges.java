@@ -1,5 +1,6 @@
 package io.sealift.coordinator.decision.batch;
 
+import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.AgentTask;
 import io.sealift.coordinator.state.CommandOutcome;
 import io.sealift.coordinator.state.Entity;
@@ -175,7 +176,12 @@ public final class BatchChanges {
 
   public void put(Entity entity) {
     Optional<Entity> before = state.find(entity.key());
-    apply(entity.key(), Optional.of(entity));
+    apply(
+        entity.key(),
+        Optional.of(
+            entity instanceof Account account && before.orElse(null) instanceof Account old
+                ? account.replacing(old, time)
+                : entity));
     if (entity instanceof TargetCopy after) {
       before
           .map(TargetCopy.class::cast)

@@ -3,11 +3,14 @@ package io.sealift.coordinator.decision.lifecycle;
 import io.sealift.coordinator.command.CatalogCommand;
 import io.sealift.coordinator.decision.batch.DecisionContext;
 import io.sealift.coordinator.policy.retention.DeletionValidator;
+import io.sealift.coordinator.state.DeletedBuilds;
 import io.sealift.coordinator.state.ExtendedImageAttributes;
 import io.sealift.coordinator.state.Hold;
 import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.VersionId;
 import io.sealift.model.ImageId;
 import io.sealift.model.SnapshotId;
+import io.sealift.protocol.api.Build;
 import io.sealift.protocol.api.ImageStatus;
 import java.util.List;
 import java.util.Optional;
@@ -58,11 +61,26 @@ public record ImageRemover(DecisionContext context) implements Decider {
 
   private void removeRecords(ImageId imageId, Consumer<String> remove) {
     Optional<Image> image = state().image(imageId);
+    Optional<Build> build =
+        image.filter(Image::isFinished).flatMap(finished -> finished.build(state()));
     Hold.on(state(), imageId).forEach(new HoldDecider(context)::end);
     new ShareDecider(context).endAll(imageId);
     remove.accept(Image.KIND + imageId);
     changes().remove(ExtendedImageAttributes.KIND + imageId);
 
     image.ifPresent(versionLifecycle()::imageRemoved);
+    image.ifPresent(removed -> rememberBuild(removed.version(), build));
+  }
+
+  /**
+   * Keeps the build of a version that has lost its last finished image, while its name has images.
+   */
+  private void rememberBuild(VersionId version, Optional<Build> build) {
+    DeletedBuilds deleted = DeletedBuilds.of(state(), version.nameId());
+    if (state().names().numbers(version.nameId()).findAny().isEmpty()) {
+      changes().remove(deleted.key());
+    } else if (state().names().images(version).stream().noneMatch(Image::isFinished)) {
+      build.ifPresent(lastBuild -> changes().put(deleted.plus(version.number(), lastBuild)));
+    }
   }
 }

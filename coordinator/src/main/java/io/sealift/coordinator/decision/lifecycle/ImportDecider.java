@@ -4,6 +4,7 @@ import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.decision.batch.DecisionContext;
 import io.sealift.coordinator.policy.CopyPlan;
 import io.sealift.coordinator.policy.PublisherSignatureValidator;
+import io.sealift.coordinator.policy.account.PushKeyRestrictions;
 import io.sealift.coordinator.policy.account.SeedKeyRestrictions;
 import io.sealift.coordinator.policy.copy.CopyRequestValidator;
 import io.sealift.coordinator.policy.imports.ImportPlan;
@@ -81,7 +82,7 @@ public final class ImportDecider implements Decider {
   public ImportAnswer decide() {
     Optional<CopyJobId> earlierJob = jobs().findByToken(account, request.requestToken(), request);
     ImportVersionMatcher matcher =
-        new ImportVersionMatcher(state(), account, request, this::isInScope);
+        new ImportVersionMatcher(state(), account, request, this::isInScope, this::controls);
     Optional<SeedKeyRestrictions> seedKey = seedKey();
     if (earlierJob.isPresent()) {
       seedKey.ifPresent(key -> key.requireSeed(earlierJob.get()));
@@ -93,6 +94,10 @@ public final class ImportDecider implements Decider {
       throw new RefusedException(RefusalReason.WRONG_DISKS, "disks", 0);
     }
     ImportVersionMatch match = seedKey.map(key -> key.match(request)).orElseGet(matcher::match);
+    if (match.outcome() == Outcome.OLDER_VERSION) {
+      // The answer names a version with another build, which the request must not sign or adopt.
+      return start(matcher, match);
+    }
     Optional<PublisherSignature> signature =
         request
             .signature()
@@ -146,7 +151,8 @@ public final class ImportDecider implements Decider {
   private ImportAnswer start(ImportVersionMatcher matcher, ImportVersionMatch match) {
     return switch (match.outcome()) {
       case DISKS_NEEDED -> matcher.toResponse(match);
-      case UP_TO_DATE -> matcher.toResponse(match).withImageId(match.image().map(Image::imageId));
+      case UP_TO_DATE, OLDER_VERSION ->
+          matcher.toResponse(match).withImageId(match.image().map(Image::imageId));
       case CONTINUES -> answer(matcher, match, match.image().orElseThrow().jobId());
       case COPIES -> copy(matcher, match);
       case NEW_VERSION, FILLS -> upload(matcher, match);
@@ -272,7 +278,8 @@ public final class ImportDecider implements Decider {
             ? new NextVersionValidator(new ImageVersions(state(), nameId()), request)
                 .sharedPercent(this::isInScope)
             : Optional.empty(),
-        Optional.empty());
+        Optional.empty(),
+        match.olderVersion().map(VersionId::number));
   }
 
   private void requireRoom() {
@@ -289,6 +296,13 @@ public final class ImportDecider implements Decider {
     return command
         .accessKeyId()
         .flatMap(key -> SeedKeyRestrictions.ofAccessKey(state(), account, key));
+  }
+
+  private boolean controls(CopyJobId job) {
+    return command
+        .accessKeyId()
+        .map(key -> new PushKeyRestrictions(state(), key).controls(job))
+        .orElse(true);
   }
 
   private boolean hasScope() {

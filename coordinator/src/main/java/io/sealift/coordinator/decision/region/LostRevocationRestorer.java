@@ -107,7 +107,7 @@ public record LostRevocationRestorer(DecisionContext context, RegionId region) i
       }
       return Optional.empty();
     }
-    Account disabled = owner.get().withKeyEnabled(id, false);
+    Account disabled = owner.get().withKeyDisabled(id, now());
     boolean isSuspended = state().find(SuspendedRight.AccessKey.key(id)).isPresent();
     // Skip a key that is already disabled. Never disable the last working administrator key,
     // because a revocation that arrives late must not lock out the administrator.

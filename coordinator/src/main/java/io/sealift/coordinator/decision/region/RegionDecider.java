@@ -188,7 +188,7 @@ public record RegionDecider(DecisionContext context) implements Decider {
           new AccessKeyRecords(state(), state().accessKeys().ownerOf(id).orElseThrow(), id)
               .revoke());
     }
-    apply(keys.disable());
+    apply(keys.disable(now()));
     hostsIn(region).forEach(host -> changes().remove(host.key()));
   }
 

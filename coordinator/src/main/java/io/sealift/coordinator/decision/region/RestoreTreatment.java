@@ -8,6 +8,7 @@ import io.sealift.coordinator.state.BackupSigners;
 import io.sealift.coordinator.state.ClockReading;
 import io.sealift.coordinator.state.CommandOutcome;
 import io.sealift.coordinator.state.CopyJob;
+import io.sealift.coordinator.state.DeletedBuilds;
 import io.sealift.coordinator.state.DigestMismatch;
 import io.sealift.coordinator.state.EngineClaim;
 import io.sealift.coordinator.state.Entity;
@@ -97,6 +98,7 @@ enum RestoreTreatment {
       UnreadableSnapshotsMarker.class,
       PreexistingSnapshotsMarker.class,
       HighestUsedVersion.class,
+      DeletedBuilds.class,
       Revocations.class,
       UnconfirmedImageName.class,
       FollowingHost.class,

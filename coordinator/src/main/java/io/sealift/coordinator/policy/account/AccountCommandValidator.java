@@ -177,7 +177,7 @@ public record AccountCommandValidator(ClusterState state, AccountId caller) {
    *     account or key, with {@code INVALID} for a wrong successor, or with {@code CONFLICT} if no
    *     administrator could sign requests any more
    */
-  public CatalogChange changeKey(ChangeAccessKey request) {
+  public CatalogChange changeKey(ChangeAccessKey request, Instant now) {
     new AccountScopedLookup(state, caller).requireAdministrator();
     Account account = requireAccount(request.accountId());
     List<StoredAccessKey> keys = new ArrayList<>();
@@ -188,7 +188,7 @@ public record AccountCommandValidator(ClusterState state, AccountId caller) {
       if (!isRequestedKey) {
         keys.add(key);
       } else if (request.change() != KeyChange.DELETE) {
-        keys.add(key.withEnabled(request.change() == KeyChange.ENABLE));
+        keys.add(request.change() == KeyChange.ENABLE ? key.withEnabled(true) : key.disabled(now));
       }
     }
     AccessKeyRecords records =

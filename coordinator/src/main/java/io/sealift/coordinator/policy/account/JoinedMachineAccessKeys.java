@@ -137,6 +137,8 @@ public record JoinedMachineAccessKeys(ClusterState state, RegionId region) {
             Optional.of("joined machine of " + region),
             Optional.of(region),
             Optional.empty(),
+            Optional.empty(),
+            Optional.empty(),
             Optional.empty()));
     return CatalogChange.of(login.key().id(), account.withAccessKeys(keys));
   }
@@ -145,7 +147,7 @@ public record JoinedMachineAccessKeys(ClusterState state, RegionId region) {
    * Disables the joined machines' access keys. Also removes their suspension records, so that
    * confirming a restore does not enable the keys again.
    */
-  public CatalogChange disable() {
+  public CatalogChange disable(Instant now) {
     List<Entity> accounts = new ArrayList<>();
     List<String> suspensions = new ArrayList<>();
     for (Account account : accounts()) {
@@ -156,9 +158,7 @@ public record JoinedMachineAccessKeys(ClusterState state, RegionId region) {
       if (keys.stream().anyMatch(key -> belongsToRegion(key) && key.enabled())) {
         accounts.add(
             account.withAccessKeys(
-                keys.stream()
-                    .map(key -> belongsToRegion(key) ? key.withEnabled(false) : key)
-                    .toList()));
+                keys.stream().map(key -> belongsToRegion(key) ? key.disabled(now) : key).toList()));
       }
     }
     return new CatalogChange(region.value(), accounts, suspensions);

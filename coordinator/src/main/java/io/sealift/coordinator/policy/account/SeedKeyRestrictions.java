@@ -94,7 +94,12 @@ public record SeedKeyRestrictions(ClusterState state, AccountId account, AccessS
   }
 
   private ImportVersionMatch matchVersions(ImportRequest request) {
-    return new ImportVersionMatcher(state, account, request, image -> isFinished(image.version()))
+    // A seed creates no version, so it may also bring an older one from a URL.
+    return new ImportVersionMatcher(
+            state,
+            account,
+            request.withImportedFrom(Optional.empty()),
+            image -> isFinished(image.version()))
         .match();
   }
 

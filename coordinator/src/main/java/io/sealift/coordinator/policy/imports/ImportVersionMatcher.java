@@ -13,6 +13,7 @@ import io.sealift.coordinator.state.VersionId;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.coordinator.state.cluster.ImageVersions;
 import io.sealift.model.AccountId;
+import io.sealift.model.CopyJobId;
 import io.sealift.model.RegionId;
 import io.sealift.model.digest.ImageDigest;
 import io.sealift.protocol.api.Build;
@@ -47,6 +48,7 @@ public final class ImportVersionMatcher {
   private final ImportRequestValidator validator;
   private final ImportRequest request;
   private final Predicate<Image> isInScope;
+  private final Predicate<CopyJobId> controls;
   private final RegionId region;
   private final ImageVersions versions;
 
@@ -58,6 +60,21 @@ public final class ImportVersionMatcher {
    */
   public ImportVersionMatcher(
       ClusterState state, AccountId account, ImportRequest request, Predicate<Image> isInScope) {
+    this(state, account, request, isInScope, _ -> true);
+  }
+
+  /**
+   * Creates a matcher for an access key that may continue only some imports.
+   *
+   * @param controls whether the key may continue and cancel a job
+   */
+  public ImportVersionMatcher(
+      ClusterState state,
+      AccountId account,
+      ImportRequest request,
+      Predicate<Image> isInScope,
+      Predicate<CopyJobId> controls) {
+    this.controls = controls;
     this.state = state;
     this.validator = new ImportRequestValidator(state, account);
     this.request = request;
@@ -80,6 +97,10 @@ public final class ImportVersionMatcher {
     ImportRequestValidator.requireNotWithdrawn(state, versions.id(), "name", build);
     Optional<VersionId> matchingVersion =
         requestedVersion(build).or(() -> findVersionWithBuild(build));
+    Optional<ImportVersionMatch> outdated = matchOutdatedUrl(build, matchingVersion);
+    if (outdated.isPresent()) {
+      return outdated.get();
+    }
     Optional<SeedImport> seed =
         matchingVersion.flatMap(version -> SeedImport.of(versions, version, region, isInScope));
     List<Image> running = runningImports(build, seed);
@@ -90,7 +111,45 @@ public final class ImportVersionMatcher {
             .map(image -> ImportVersionMatch.of(Outcome.CONTINUES, image))
             .orElseGet(() -> matchFinished(matchingVersion, seed).withCompetingImports(running));
     requireRequestedVersion(match);
-    return checkBootFacts(match);
+    return checkBootFacts(
+        match.outcome() == Outcome.NEW_VERSION ? withOlderVersion(match, build) : match);
+  }
+
+  private ImportVersionMatch withOlderVersion(ImportVersionMatch match, Build build) {
+    return olderBuilds()
+        .flatMap(builds -> builds.find(build).map(older -> builds.revert(match, older)))
+        .orElse(match);
+  }
+
+  /**
+   * Ends an import from a URL that has an older version. Another region can still get the latest
+   * version while a newer one is unreleased.
+   */
+  private Optional<ImportVersionMatch> matchOutdatedUrl(
+      Build build, Optional<VersionId> matchingVersion) {
+    int latest = versions.latest().map(Version::number).orElse(0);
+    if (!isFromUrl()
+        || request.version().isPresent()
+        || matchingVersion.filter(version -> version.number() >= latest).isPresent()) {
+      return Optional.empty();
+    }
+    return olderBuilds()
+        .flatMap(builds ->
+            builds
+                .find(build)
+                .map(older ->
+                    builds.skip(
+                        older,
+                        version ->
+                            matchExistingVersion(version).flatMap(ImportVersionMatch::image))));
+  }
+
+  private boolean isFromUrl() {
+    return request.importedFrom().flatMap(ImportedFrom::address).isPresent();
+  }
+
+  private Optional<OlderBuilds> olderBuilds() {
+    return newestFinished().map(newest -> new OlderBuilds(versions, newest));
   }
 
   private ImportVersionMatch matchFinished(
@@ -121,8 +180,13 @@ public final class ImportVersionMatcher {
     Optional<Build> build = request.digest().or(this::digestOfSameFile).map(request::build);
     build.ifPresent(requestedBuild ->
         ImportRequestValidator.requireNotWithdrawn(state, versions.id(), "name", requestedBuild));
-    return build
-        .flatMap(this::findVersionWithBuild)
+    Optional<VersionId> matchingVersion = build.flatMap(this::findVersionWithBuild);
+    Optional<ImportVersionMatch> outdated =
+        build.flatMap(known -> matchOutdatedUrl(known, matchingVersion));
+    if (outdated.isPresent()) {
+      return outdated.get();
+    }
+    return matchingVersion
         .filter(version ->
             versions.in(version, region).filter(ImportVersionMatcher::isRunningImport).isEmpty())
         .flatMap(this::matchExistingVersion)
@@ -131,13 +195,15 @@ public final class ImportVersionMatcher {
 
   /**
    * Returns the digest of a version that was imported from a file with the same checksum. Only the
-   * newest version and withdrawn versions are searched.
+   * newest version and withdrawn versions are searched, and for a URL the released ones.
    */
   private Optional<ImageDigest> digestOfSameFile() {
     Stream<Version> withdrawn =
         ImageNameRecord.of(state, versions.id()).withdrawn().stream()
             .flatMap(entry -> versions.find(entry.number()).stream());
-    return Stream.concat(newestFinished().stream(), withdrawn)
+    Stream<Version> released =
+        isFromUrl() ? versions.newestFirst().filter(versions::isReleased) : Stream.empty();
+    return Stream.concat(newestFinished().stream(), Stream.concat(withdrawn, released))
         .filter(version -> version.importedFrom().filter(this::isSameFile).isPresent())
         .flatMap(version -> readableImages(version.id()))
         .flatMap(image -> image.digest(state).stream())
@@ -176,8 +242,9 @@ public final class ImportVersionMatcher {
    * reported digest mismatch, so that an import can replace a forged image.
    *
    * <p>In the region where the newest version was imported, only the newest version can match.
-   * Importing an old build there creates a new version, which lets a CI job revert a change. In
-   * other regions any version can match, because shipping a disk to a site may take days.
+   * Importing an old build from a file there creates a new version, which lets a CI job revert a
+   * change. In other regions any version can match, because shipping a disk to a site may take
+   * days.
    */
   private Optional<VersionId> findVersionWithBuild(Build requestedBuild) {
     boolean isOriginRegion =
@@ -245,6 +312,7 @@ public final class ImportVersionMatcher {
     Version version = Version.of(state, image.version());
     boolean isSeedTarget = seed.flatMap(SeedImport::replaced).equals(Optional.of(image));
     return image.region().equals(region)
+        && controls.test(image.jobId())
         && hasRequestedKey(image)
         && (isSeedTarget
             || (version.label().equals(request.label())
@@ -347,8 +415,14 @@ public final class ImportVersionMatcher {
     }
   }
 
-  /** Returns what a publisher must sign for this import. Empty while its disks are not known. */
+  /**
+   * Returns what a publisher must sign for this import. Empty while its disks are not known, and if
+   * it creates nothing because it is outdated.
+   */
   public Optional<PublisherStatement> statement(ImportVersionMatch match) {
+    if (match.outcome() == Outcome.OLDER_VERSION) {
+      return Optional.empty();
+    }
     if (match.outcome() == Outcome.NEW_VERSION) {
       return Optional.of(
           VersionNumbering.next(state, versions.id())
@@ -387,6 +461,7 @@ public final class ImportVersionMatcher {
         .name(request.name())
         .version(match.version().map(VersionId::number))
         .notices(match.notices())
+        .olderVersion(match.olderVersion().map(VersionId::number))
         .unfinished(unfinishedImports(match.version()))
         .build();
   }
@@ -401,7 +476,8 @@ public final class ImportVersionMatcher {
         .limit(MAX_SEARCHED_VERSIONS)
         .filter(version -> !excludedVersion.equals(Optional.of(version.id())))
         .flatMap(version -> versions.in(version.id(), region).stream())
-        .filter(image -> isRunningImport(image) && isInScope.test(image))
+        .filter(image ->
+            isRunningImport(image) && isInScope.test(image) && controls.test(image.jobId()))
         .map(image -> new UnfinishedImport(image.version().number(), image.jobId()))
         .toList();
   }

@@ -116,6 +116,7 @@ final class TransferRoutesTest extends WithApi {
     assertThat(ticket.rights())
         .containsExactlyInAnyOrder(
             AccessRight.accessKey(ApiFixture.ALICE_KEY.id()),
+            AccessRight.signIns(ApiFixture.ALICE_KEY.id(), 0),
             AccessRight.image(new ImageId("m-up")));
     assertThat(ticket.head().jobId()).isEqualTo(new CopyJobId("j-up"));
     assertThat(ticket.region()).isEqualTo(EAST);
@@ -170,6 +171,7 @@ final class TransferRoutesTest extends WithApi {
       assertThat(verified(ticket).rights())
           .containsExactlyInAnyOrder(
               AccessRight.accessKey(ApiFixture.ALICE_KEY.id()),
+              AccessRight.signIns(ApiFixture.ALICE_KEY.id(), 0),
               AccessRight.image(new ImageId("m-one")),
               AccessRight.key(new KeyId("key-9")));
     }

@@ -197,7 +197,8 @@ class WithdrawnRightsTest {
     change("ak-bold", KeyChange.DISABLE);
     assertThat(cluster.last.rights())
         .containsExactly(
-            Map.entry(AccessRight.accessKey("ak-bold"), BatchChanges.RightStatus.WITHDRAWN));
+            Map.entry(AccessRight.accessKey("ak-bold"), BatchChanges.RightStatus.WITHDRAWN),
+            Map.entry(AccessRight.signIns("ak-bold", 0), BatchChanges.RightStatus.WITHDRAWN));
     assertThat(cluster.again(copy).state()).isInstanceOf(TargetState.Creating.class);
     change("ak-bold-2", KeyChange.DELETE);
 
@@ -207,8 +208,9 @@ class WithdrawnRightsTest {
         "account bold is disabled: it has no enabled access key");
     change("ak-bold", KeyChange.ENABLE);
     assertThat(cluster.last.rights())
-        .containsExactly(
-            Map.entry(AccessRight.accessKey("ak-bold"), BatchChanges.RightStatus.RESTORED));
+        .containsEntry(AccessRight.accessKey("ak-bold"), BatchChanges.RightStatus.RESTORED)
+        .as("the key's earlier tickets stay invalid")
+        .doesNotContainKey(AccessRight.signIns("ak-bold", 0));
   }
 
   @Test

@@ -40,7 +40,7 @@ class StoreSetupIT {
         .run(
             List.of(
                 "vault secrets disable transit",
-                PageCommands.find("guides/vault.md", "vault policy write", "south", "north"),
+                PageCommands.find("guides/keys.md", "vault policy write", "south", "north"),
                 "(umask 077; vault token create -policy sealift-north -field token >token)",
                 PageCommands.find("reference/alerts.md", "vault status")));
   }
@@ -147,7 +147,7 @@ class StoreSetupIT {
       new Workplace(work, Map.of())
           .run(
               PageCommands.find(
-                  "reference/vault.md", "web-protected", "web:7", "web:1", "south", "north"));
+                  "guides/keys.md", "web-protected", "web:7", "web:1", "south", "north"));
       user.assertExportIsSame("web-protected", "north", disk);
       assertThat(user.runHere("status").out()).doesNotContain("protect");
     }
@@ -155,7 +155,7 @@ class StoreSetupIT {
 
   private static String vaultOptionsOfTheManual() throws IOException {
     return PageCommands.find(
-            "guides/vault.md",
+            "guides/keys.md",
             "keys.vault.url =",
             "south",
             "north",
