@@ -118,6 +118,7 @@ components:
                   offset: { $ref: "#/components/schemas/offset" }
                   keySha256: { $ref: "#/components/schemas/keySha256" }
                   accessKeyId: { $ref: "#/components/schemas/accessKeyId" }
+                  consequences: { $ref: "#/components/schemas/consequences" }
                   repeated: { $ref: "#/components/schemas/repeated" }
     requestRefused:
       summary: The final answer to a request or a cancel that has changed nothing.
@@ -158,6 +159,7 @@ components:
                   offset: { $ref: "#/components/schemas/offset" }
                   keySha256: { $ref: "#/components/schemas/keySha256" }
                   accessKeyId: { $ref: "#/components/schemas/accessKeyId" }
+                  consequences: { $ref: "#/components/schemas/consequences" }
                   region: { $ref: "#/components/schemas/region" }
                   requestToken: { $ref: "#/components/schemas/requestToken" }
     targetProgress:
@@ -291,6 +293,15 @@ components:
     bytesTotal: { type: integer, minimum: 0, description: The size of the blocks with data. }
     bytesTransferred: { type: integer, minimum: 0, description: The bytes that the region has received. }
     code: { type: string, examples: [INVALID, NOT_FOUND, CONFLICT, TOKEN_REUSED, KEY_DISABLED] }
+    consequences:
+      type: array
+      description: What the request changes besides its copies, as in the REST API. Absent if there is nothing.
+      items:
+        required: [kind, subject, text]
+        properties:
+          kind: { type: string, examples: [LATEST_CHANGES, COPIES_START] }
+          subject: { type: string }
+          text: { type: string }
     digest: { type: string, description: Of the image's plain bytes. }
     etaSeconds: { type: integer, minimum: 0, description: The estimated time left. }
     imageId: { type: string, description: The copy in the target region. }

@@ -1,5 +1,8 @@
 package io.sealift.client;
 
+import java.util.LinkedHashMap;
+import io.sealift.protocol.api.Consequence;
+import io.sealift.protocol.api.ConsequenceList;
 import io.sealift.model.release.NewerReleaseException;
 import io.sealift.model.release.ReleaseHeader;
 import io.sealift.net.dial.Dialer;
@@ -66,6 +69,10 @@ public final class ApiClient {
   private final OutageTracker outage;
   private final ProxySettings proxies;
   private final BooleanSupplier isStopped;
+private final Consumer<List<Consequence>> onConsequences;
+
+  /** The part that the answer to any change may have. */
+  record Changed(List<Consequence> consequences) {}
 
   /** Creates a client that retries for up to {@code timeout} during a coordinator outage. */
   public ApiClient(ClientSettings settings, Duration timeout) {
@@ -74,8 +81,7 @@ public final class ApiClient {
         socketFactoryFor(settings),
         timeout,
         new OutageTracker(message -> {}, true),
-        ProxySettings.NONE,
-        () -> false);
+        ProxySettings.NONE, () -> false, _ -> {});
   }
 
   /**
@@ -91,8 +97,7 @@ public final class ApiClient {
         socketFactoryFor(settings),
         timeout,
         new OutageTracker(messages, false),
-        ProxySettings.NONE,
-        () -> false);
+        ProxySettings.NONE, () -> false, _ -> {});
   }
 
   /** Creates a client without an access key, for API endpoints that need no authentication. */
@@ -103,8 +108,7 @@ public final class ApiClient {
         socketFactory,
         timeout,
         new OutageTracker(message -> {}, false),
-        ProxySettings.NONE,
-        () -> false);
+        ProxySettings.NONE, () -> false, _ -> {});
   }
 
   private static Optional<SSLSocketFactory> socketFactoryFor(ClientSettings settings) {
@@ -123,8 +127,9 @@ public final class ApiClient {
       Duration timeout,
       OutageTracker outage,
       ProxySettings proxies,
-      BooleanSupplier isStopped) {
-    this.isStopped = isStopped;
+      BooleanSupplier isStopped, Consumer<List<Consequence>> onConsequences) {
+this.onConsequences = onConsequences;
+this.isStopped = isStopped;
     this.proxies = proxies;
     this.settings = settings;
     this.socketFactory = socketFactory;
@@ -134,18 +139,21 @@ public final class ApiClient {
 
   /** Returns a copy with a longer retry timeout, for work that outlasts a coordinator restart. */
   public ApiClient withTimeout(Duration newTimeout) {
-    return new ApiClient(settings, socketFactory, newTimeout, outage, proxies, isStopped);
-  }
+    return new ApiClient(settings, socketFactory, newTimeout, outage, proxies, isStopped, onConsequences); }
 
   /** Returns a copy that fails calls while {@code stopped}: an attacker may hold the port. */
   public ApiClient failingWhile(BooleanSupplier stopped) {
-    return new ApiClient(settings, socketFactory, timeout, outage, proxies, stopped);
+    return new ApiClient(settings, socketFactory, timeout, outage, proxies, stopped, onConsequences); }
+
+  /** Returns a copy that passes on the consequences that the answers to its changes list. */
+  public ApiClient reportingTo(Consumer<List<Consequence>> listener) {
+    return new ApiClient(settings, socketFactory, timeout, outage, proxies, isStopped, listener);
   }
 
   /** The same client, with the proxy that these environment variables name. */
   public ApiClient withProxyOf(Map<String, String> environment) {
     return new ApiClient(
-        settings, socketFactory, timeout, outage, new ProxySettings(environment), isStopped);
+        settings, socketFactory, timeout, outage, new ProxySettings(environment), isStopped, onConsequences);
   }
 
   public ProxySettings proxies() {
@@ -203,6 +211,16 @@ public final class ApiClient {
     return decode(route, sendOnce(route, request, callTimeout));
   }
 
+  /**
+   * Returns the consequences that a changing request would have, and changes nothing.
+   *
+   * @throws RestFailure if the coordinator would refuse the request
+   */
+  public <Q> ConsequenceList dryRun(ApiRoute<Q, ?> route, Q request) throws IOException, InterruptedException {
+    ApiRoute<Q, ConsequenceList> dryRun = route.dryRun();
+    return decode(dryRun, sendWithRetries(dryRun, request));
+  }
+
   private <A> A send(ApiRoute<?, A> route, Object request)
       throws IOException, InterruptedException {
     return decode(
@@ -214,7 +232,11 @@ public final class ApiClient {
 
   private <A> A decode(ApiRoute<?, A> route, BufferedResponse response) throws IOException {
     try {
-      return ApiJson.decode(response, route.responseType());
+      A answer = ApiJson.decode(response, route.responseType());
+      if (!route.method().equals("GET") && !route.isDryRun() && ApiJson.tree(answer).has("consequences")) {
+        onConsequences.accept(ApiJson.decode(response, Changed.class).consequences());
+      }
+      return answer;
     } catch (NewerReleaseException e) {
       throw UpgradeNeededException.toRead("the answer of " + endpoint(), e);
     } catch (IOException e) {
@@ -265,8 +287,11 @@ public final class ApiClient {
     }
     String method = route.method();
     byte[] body = method.equals("POST") ? ApiJson.encode(request) : new byte[0];
-    List<Map.Entry<String, String>> parameters =
-        settings.query(route.path(), body.length == 0 ? ApiJson.toStringMap(request) : Map.of());
+    Map<String, String> query = new LinkedHashMap<>(body.length == 0 ? ApiJson.toStringMap(request) : Map.of());
+    if (route.isDryRun()) {
+      query.put(ConsequenceList.DRY_RUN_PARAMETER, "true");
+    }
+    List<Map.Entry<String, String>> parameters = settings.query(route.path(), query);
     URI uri = URI.create(settings.endpoint().resolve(route.path()) + queryString(parameters));
     Map<String, String> headers = new TreeMap<>();
     if (body.length > 0) {

@@ -48,10 +48,16 @@ public abstract class ClientCommand extends InterruptibleCommand {
     consoleUrl = cluster.console().resolve("console/");
     currentCluster = Optional.of(cluster);
     ApiClient client = newClient(cluster);
-    run(
-        spec().qualifiedName().matches(".* " + Remedy.OWNER_ONLY_COMMANDS_REGEX)
-            ? switchToOwnerAccount(client).orElse(client)
-            : client);
+    try {
+      run(spec().qualifiedName().matches(".* " + Remedy.OWNER_ONLY_COMMANDS_REGEX) ? switchToOwnerAccount(client).orElse(client) : client);
+    } finally {
+      printConsequences();
+    }
+  }
+
+  /** Prints the consequences of the changes so far. A command calls this before a long wait. */
+  protected final void printConsequences() {
+    commandOutput.takeConsequenceLines().forEach(this::printNote);
   }
 
   private ApiClient newClient(ClusterFinder.Cluster cluster) {
@@ -61,7 +67,7 @@ public abstract class ClientCommand extends InterruptibleCommand {
                 OUTAGE_RETRY_TIMEOUT,
                 this::printNote)
             .withProxyOf(environment())
-            .failingWhile(cluster.isStopped());
+            .failingWhile(cluster.isStopped()).reportingTo(commandOutput::addConsequences);
     currentClient = Optional.of(client);
     return client;
   }

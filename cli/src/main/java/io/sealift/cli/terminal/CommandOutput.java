@@ -1,5 +1,7 @@
 package io.sealift.cli.terminal;
 
+import java.util.ArrayList;
+import io.sealift.protocol.api.Consequence;
 import io.sealift.client.ApiJson;
 import io.sealift.client.report.ExitCode;
 import io.sealift.protocol.message.TextSanitizer;
@@ -24,6 +26,7 @@ public final class CommandOutput {
   private CommandSpec command = CommandSpec.create();
 
   private boolean hasPrinted;
+private final List<Consequence> consequences = new ArrayList<>();
   private IntSupplier columns = () -> Integer.MAX_VALUE;
 
   /**
@@ -51,8 +54,35 @@ public final class CommandOutput {
    */
   public void result(Object... parts) {
     if (asJson) {
-      print(TextSanitizer.escapedJson(ApiJson.line(ApiJson.merged(parts))));
+      Object listed = consequences.isEmpty() ? Map.of() : Map.of("consequences", consequences);
+      print(TextSanitizer.escapedJson(ApiJson.line(ApiJson.merged(ApiJson.merged(parts), listed))));
     }
+  }
+
+  /** Collects the consequences of the command's requests, for its result. */
+  public void addConsequences(List<Consequence> listed) {
+    listed.stream().filter(entry -> !consequences.contains(entry)).forEach(consequences::add);
+  }
+
+  /** Returns the lines for the consequences since the last call; none with {@code --json}. */
+  public List<String> takeConsequenceLines() {
+    if (asJson) {
+      return List.of();
+    }
+    List<String> lines = ConsequenceFormatter.lines(consequences, hints());
+    consequences.clear();
+    return lines;
+  }
+
+  /** Leaves out the lines for one kind of consequence, which the command has already shown. */
+  public void omitConsequences(Consequence.Kind kind) {
+    consequences.removeIf(entry -> entry.kind().is(kind));
+  }
+
+  /** Prints the consequences on standard output, because they are the result of a dry run. */
+  public void endDryRun() {
+    takeConsequenceLines().forEach(this::line);
+    line("Dry run: nothing was changed.");
   }
 
   /**

@@ -75,11 +75,15 @@ public final class AccountApi {
 
   public record AccountsJson(List<AccountJson> accounts) {}
 
+  /**
+   * @param revision of its role and access keys, for the header {@code If-Match}
+   */
   public record AccountJson(
       AccountId accountId,
       OpenEnum<AccountRole> role,
       Instant createdAt,
-      List<AccessKeyJson> accessKeys) {}
+      List<AccessKeyJson> accessKeys,
+      Optional<String> revision) {}
 
   /**
    * @param scope absent if the key has all rights of its account

@@ -57,6 +57,15 @@ public record ApiRoute<Q, A>(
     return new ApiRoute<>(method, resolvedPath, responseType, repeatable);
   }
 
+  /** Returns the dry run of this route, which must be one that changes the cluster state. */
+  public ApiRoute<Q, ConsequenceList> dryRun() {
+    return new ApiRoute<>(method, path, ConsequenceList.class, true);
+  }
+
+  public boolean isDryRun() {
+    return responseType == ConsequenceList.class;
+  }
+
   /** The action's name in the audit log and in permissions, as {@code GET /v1/images}. */
   @Override
   public String toString() {

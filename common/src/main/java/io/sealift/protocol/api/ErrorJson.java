@@ -7,7 +7,7 @@ import java.util.Optional;
  *
  * @param reason a more specific cause, for some codes: AGENT_RUNS, NONCE_USED, OUT_OF_TIME,
  *     NO_SUCH_IMAGE, NOT_IN_REGION, NOT_AT_HUB, VERSION_HAS_OTHER_KEY, SIGNATURE_MISMATCH,
- *     COPY_RUNNING or IMPORT_RUNNING
+ *     REVISION_CHANGED, CONSEQUENCES_CHANGED, COPY_RUNNING or IMPORT_RUNNING
  * @param jobId the job that runs, with COPY_RUNNING and IMPORT_RUNNING
  * @param field the field that causes the error, if it is one field
  * @param text the reason in words, without the field and the remedy

@@ -33,6 +33,8 @@ import java.util.Optional;
  * @param jobId the job that created the image, or the first of its snapshots
  * @param holds absent if there are none
  * @param signatures the signatures of the image's version, oldest first; absent if there are none
+ * @param tagsRevision of its tags, for the header {@code If-Match}; only for the owner, in the
+ *     answer for one image
  */
 @RecordBuilder
 public record ImageJson(
@@ -66,7 +68,8 @@ public record ImageJson(
     Optional<OpenEnum<Origin>> origin,
     Optional<CopyJobId> jobId,
     Optional<List<ImageHold>> holds,
-    Optional<List<SignatureJson>> signatures)
+    Optional<List<SignatureJson>> signatures,
+    Optional<String> tagsRevision)
     implements ImageJsonBuilder.With {
 
   /** Returns the image's digest with its boot facts. Empty if the image has failed. */

@@ -15,6 +15,9 @@ import java.util.function.UnaryOperator;
  * @param latest the version that the bare name means outside the pilots; absent if none is released
  * @param versions the newest first
  * @param hosts the account's hosts that follow the name; absent if there are none
+ * @param ruleRevision of its rule, for the header {@code If-Match}; only for the owner
+ * @param sharesRevision of the shares of the name, its versions and their images; only for the
+ *     owner
  */
 @RecordBuilder
 public record NameJson(
@@ -25,7 +28,9 @@ public record NameJson(
     Optional<Rule> rule,
     List<ShareJson> shares,
     List<VersionJson> versions,
-    Optional<List<HostReportApi.FollowerJson>> hosts)
+    Optional<List<HostReportApi.FollowerJson>> hosts,
+    Optional<String> ruleRevision,
+    Optional<String> sharesRevision)
     implements NameJsonBuilder.With {
 
   /**

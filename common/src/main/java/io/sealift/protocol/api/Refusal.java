@@ -33,6 +33,8 @@ public record Refusal(
     METHOD_NOT_ALLOWED,
     /** The state of the object does not allow the request. */
     CONFLICT,
+    /** The object or the consequences are not those that the request states. */
+    CHANGED,
     /** The request token was used before with other parameters. */
     TOKEN_REUSED,
     /** The request has a body, but no {@code Content-Length} header. */
@@ -62,6 +64,7 @@ public record Refusal(
         case METHOD_NOT_ALLOWED -> 405;
         case CONFLICT, TOKEN_REUSED -> 409;
         case LENGTH_REQUIRED -> 411;
+        case CHANGED -> 412;
         case TOO_LARGE -> 413;
         case UNSUPPORTED_MEDIA_TYPE -> 415;
         case TOO_MANY_REQUESTS -> 429;

@@ -47,6 +47,9 @@ public enum RefusalReason {
   OUT_OF_SCOPE(Code.FORBIDDEN, "this access key may only %s; use another key"),
   NOT_ADMINISTRATOR(Code.FORBIDDEN, "only an administrator may do this"),
 
+  REVISION_CHANGED(Code.CHANGED, "somebody has changed %s in the meantime; read it again"),
+  CONSEQUENCES_CHANGED(
+      Code.CHANGED, "the consequences are no longer those that were shown; review them again"),
   MALFORMED_TOKEN(Code.INVALID, "%s"),
   TOKEN_REUSED(Code.TOKEN_REUSED, "was used with other parameters for job %s"),
 
@@ -185,6 +188,8 @@ public enum RefusalReason {
           NONCE_USED,
           OUT_OF_TIME,
           NOT_AT_HUB,
+          REVISION_CHANGED,
+          CONSEQUENCES_CHANGED,
           VERSION_HAS_OTHER_KEY ->
           Optional.of(name());
       default -> Optional.empty();

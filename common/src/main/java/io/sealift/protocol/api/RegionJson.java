@@ -37,6 +37,7 @@ import java.util.Optional;
  * @param sendLimit absent if the region may always send at full speed
  * @param machineZone the time zone of the site's machine, as a default for its calendar; absent if
  *     it is unknown or UTC
+ * @param revision of its settings, for the header {@code If-Match}
  */
 public record RegionJson(
     RegionId region,
@@ -64,7 +65,8 @@ public record RegionJson(
     Optional<Long> limitBytesPerSecond,
     Optional<Long> maxOfflineSeconds,
     Optional<SendLimit> sendLimit,
-    Optional<String> machineZone) {
+    Optional<String> machineZone,
+    Optional<String> revision) {
 
   /**
    * How fast a region may send to all other regions together.

@@ -149,7 +149,7 @@ record CatalogDecider(DecisionContext context) implements Decider {
         == ExtendedImageAttributes.Status.DEPRECATED) {
       releases.withdraw(version, false);
     } else if (change.status().isPresent()) {
-      releases.release(version, false);
+      releases.undoWithdrawal(version);
     }
     return id;
   }

@@ -4,6 +4,7 @@ import io.sealift.coordinator.command.AccountCommand;
 import io.sealift.coordinator.command.CatalogCommand;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.CommandMessage;
+import io.sealift.coordinator.command.Conditions;
 import io.sealift.coordinator.command.ImageVersionCommand;
 import io.sealift.coordinator.command.JoinTokenCommand;
 import io.sealift.coordinator.command.RegionCommand;
@@ -11,6 +12,7 @@ import io.sealift.coordinator.command.RosStackCommand;
 import io.sealift.coordinator.command.SnapshotRepairCommand;
 import io.sealift.coordinator.decision.batch.BatchChanges;
 import io.sealift.coordinator.decision.batch.DecisionContext;
+import io.sealift.coordinator.decision.consequence.ConsequenceDecider;
 import io.sealift.coordinator.decision.key.KeyChangePlanner;
 import io.sealift.coordinator.decision.lifecycle.Decider;
 import io.sealift.coordinator.decision.lifecycle.ImportDecider;
@@ -50,6 +52,7 @@ import io.sealift.model.AccountId;
 import io.sealift.model.CopyJobId;
 import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotId;
+import io.sealift.protocol.api.ConsequenceList;
 import io.sealift.protocol.api.ImportAnswer;
 import io.sealift.protocol.api.JobState;
 import io.sealift.protocol.api.Refusal;
@@ -73,6 +76,8 @@ record CommandDecider(DecisionContext context) implements Decider {
     Optional<String> subject = Optional.empty();
     Optional<Refusal> refusal = Optional.empty();
     Optional<ImportAnswer> importAnswer = Optional.empty();
+    Optional<ConsequenceList> consequences = Optional.empty();
+    Conditions conditions = message.conditions().orElse(Conditions.NONE);
     BatchChanges.Savepoint savepoint = changes().savepoint();
     try {
       // Refuse the command if its access key was suspended after the API accepted it. Otherwise a
@@ -105,12 +110,29 @@ record CommandDecider(DecisionContext context) implements Decider {
       if (!entitiesWithLostRights.isEmpty()) {
         permissions().failUnauthorized(lifecycle(), entitiesWithLostRights);
       }
+      ConsequenceList listed =
+          new ConsequenceDecider(context, savepoint, message.account(), message.command())
+              .review(conditions);
+      consequences =
+          Optional.of(listed)
+              .filter(_ -> message.conditions().isPresent() || !listed.consequences().isEmpty());
+      if (conditions
+          .consequences()
+          .filter(seen -> !seen.equals(listed.consequencesDigest()))
+          .isPresent()) {
+        throw new RefusedException(RefusalReason.CONSEQUENCES_CHANGED, "");
+      }
+      if (conditions.dryRun()) {
+        changes().undo(savepoint);
+      }
     } catch (RefusedException e) {
       changes().undo(savepoint);
       refusal = Optional.of(e.refusal());
     }
     changes()
-        .put(new CommandOutcome(message.commandId(), subject, refusal, importAnswer, engineTime()));
+        .put(
+            new CommandOutcome(
+                message.commandId(), subject, refusal, importAnswer, consequences, engineTime()));
   }
 
   /** Also refuses a request that was in flight when its access key was disabled. */

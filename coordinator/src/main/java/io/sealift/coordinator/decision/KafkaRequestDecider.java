@@ -1,9 +1,11 @@
 package io.sealift.coordinator.decision;
 
 import io.sealift.coordinator.command.Command;
+import io.sealift.coordinator.command.Conditions;
 import io.sealift.coordinator.decision.batch.BatchChanges;
 import io.sealift.coordinator.decision.batch.DecisionContext;
 import io.sealift.coordinator.decision.batch.RefusedRequest;
+import io.sealift.coordinator.decision.consequence.ConsequenceDecider;
 import io.sealift.coordinator.decision.lifecycle.Decider;
 import io.sealift.coordinator.decision.lifecycle.JobControl;
 import io.sealift.coordinator.policy.AccountScopedLookup;
@@ -14,11 +16,13 @@ import io.sealift.model.AccountId;
 import io.sealift.model.CopyJobId;
 import io.sealift.model.RequestToken;
 import io.sealift.protocol.api.AccountRole;
+import io.sealift.protocol.api.Consequence;
 import io.sealift.protocol.api.JobState;
 import io.sealift.protocol.api.RefusedException;
 import io.sealift.protocol.message.CancelRequest;
 import io.sealift.protocol.message.CopyRequest;
 import io.sealift.protocol.message.PartiallyParsedRequest;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -35,17 +39,18 @@ record KafkaRequestDecider(
   private static final Map<String, Object> REPEATED = Map.of("repeated", true);
 
   KafkaRequestResult copy(CopyRequest request) {
+    Command.SubmitCopy command = new Command.SubmitCopy(request);
     return decideOrRefuse(
-        PartiallyParsedRequest.parseToken(request.requestToken()), () -> submit(request));
+        PartiallyParsedRequest.parseToken(request.requestToken()), command, () -> submit(command));
   }
 
   KafkaRequestResult cancel(CancelRequest request) {
-    return decideOrRefuse(request.requestToken(), () -> cancelJob(request));
+    var command = new Command.ControlJob(request.cancel(), request.region(), Command.Action.CANCEL);
+    return decideOrRefuse(request.requestToken(), command, () -> cancelJob(request, command));
   }
 
-  private CopyJob submit(CopyRequest request) {
-    Command.SubmitCopy command = new Command.SubmitCopy(request);
-    requireAllowed(command);
+  private CopyJob submit(Command.SubmitCopy command) {
+    CopyRequest request = command.request();
     BatchChanges.Savepoint savepoint = changes().savepoint();
     boolean isRepeated = jobs().findByToken(sender, request.requestToken(), request).isPresent();
     CopyJobId id = new CommandDecider(context).copy(sender, command, recordPosition.accessKeyId());
@@ -77,16 +82,14 @@ record KafkaRequestDecider(
    * Cancels the requested job, and emits the response event. As in the REST API, an administrator
    * may cancel the jobs of all accounts.
    */
-  private CopyJob cancelJob(CancelRequest request) {
+  private CopyJob cancelJob(CancelRequest request, Command.ControlJob command) {
     boolean isAdministrator =
         state()
             .account(sender)
             .filter(account -> account.role() == AccountRole.ADMINISTRATOR)
             .isPresent();
     CopyJobId id = request.cancel();
-    Command.ControlJob command =
-        new Command.ControlJob(id, request.region(), Command.Action.CANCEL);
-    requireAllowed(command);
+
     AccountId owner =
         isAdministrator ? state().job(id).map(CopyJob::account).orElse(sender) : sender;
     new JobControl(context)
@@ -96,17 +99,22 @@ record KafkaRequestDecider(
     return job;
   }
 
-  private void requireAllowed(Command command) {
-    recordPosition
-        .accessKeyId()
-        .ifPresent(key -> CopyKeyRestrictions.requireCommand(state(), key, command));
-  }
-
   private KafkaRequestResult decideOrRefuse(
-      Optional<RequestToken> token, Supplier<CopyJob> decision) {
+      Optional<RequestToken> token, Command command, Supplier<CopyJob> decision) {
     BatchChanges.Savepoint savepoint = changes().savepoint();
     try {
-      return new KafkaRequestResult.Accepted(decision.get());
+      recordPosition
+          .accessKeyId()
+          .ifPresent(key -> CopyKeyRestrictions.requireCommand(state(), key, command));
+      CopyJob job = decision.get();
+      List<Consequence> consequences =
+          new ConsequenceDecider(context, savepoint, sender, command)
+              .review(Conditions.NONE)
+              .consequences();
+      if (!consequences.isEmpty()) {
+        changes().addToFirstEvent(savepoint, Map.of("consequences", consequences));
+      }
+      return new KafkaRequestResult.Accepted(job);
     } catch (RefusedException e) {
       changes().undo(savepoint);
       changes()

@@ -1,6 +1,7 @@
 package io.sealift.coordinator.engine;
 
 import io.sealift.coordinator.command.Command;
+import io.sealift.coordinator.command.Conditions;
 import io.sealift.coordinator.state.CommandOutcome;
 import io.sealift.model.AccountId;
 import io.sealift.model.TraceParent;
@@ -19,11 +20,15 @@ public interface CommandSender {
    *     begun.
    */
   CompletableFuture<CommandOutcome> send(
-      AccountId account, TraceParent trace, Command command, Optional<String> accessKeyId);
+      AccountId account,
+      TraceParent trace,
+      Command command,
+      Optional<String> accessKeyId,
+      Conditions conditions);
 
   /** Sends a command that the coordinator issues on its own, and so without a user's access key. */
   default CompletableFuture<CommandOutcome> send(
       AccountId account, TraceParent trace, Command command) {
-    return send(account, trace, command, Optional.empty());
+    return send(account, trace, command, Optional.empty(), Conditions.NONE);
   }
 }

@@ -2,6 +2,7 @@ package io.sealift.coordinator.engine;
 
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.CommandMessage;
+import io.sealift.coordinator.command.Conditions;
 import io.sealift.coordinator.state.CommandOutcome;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.model.AccountId;
@@ -71,8 +72,13 @@ public final class KafkaCommandSender implements CommandSender, AutoCloseable {
 
   @Override
   public CompletableFuture<CommandOutcome> send(
-      AccountId account, TraceParent trace, Command command, Optional<String> accessKeyId) {
-    CommandMessage message = new CommandMessage(ids.next(), account, command, accessKeyId);
+      AccountId account,
+      TraceParent trace,
+      Command command,
+      Optional<String> accessKeyId,
+      Conditions conditions) {
+    CommandMessage message =
+        new CommandMessage(ids.next(), account, command, accessKeyId, Optional.of(conditions));
     long startNanos = runtime.nanoTime();
     CompletableFuture<CommandOutcome> outcome = new CompletableFuture<>();
     pendingOutcomes.put(message.commandId(), outcome);

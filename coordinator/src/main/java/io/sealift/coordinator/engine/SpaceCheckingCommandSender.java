@@ -1,6 +1,7 @@
 package io.sealift.coordinator.engine;
 
 import io.sealift.coordinator.command.Command;
+import io.sealift.coordinator.command.Conditions;
 import io.sealift.coordinator.state.CommandOutcome;
 import io.sealift.model.AccountId;
 import io.sealift.model.TraceParent;
@@ -22,20 +23,25 @@ public record SpaceCheckingCommandSender(
     implements CommandSender {
   @Override
   public CompletableFuture<CommandOutcome> send(
-      AccountId account, TraceParent trace, Command command, Optional<String> accessKeyId) {
+      AccountId account,
+      TraceParent trace,
+      Command command,
+      Optional<String> accessKeyId,
+      Conditions conditions) {
     Optional<Refusal> noSpaceRefusal =
         command.addsData()
             ? shortage.get().map(SpaceCheckingCommandSender::refusal)
             : Optional.empty();
     if (noSpaceRefusal.isEmpty()) {
-      return sender.send(account, trace, command, accessKeyId);
+      return sender.send(account, trace, command, accessKeyId, conditions);
     }
     if (command instanceof Command.SubmitImport submit) {
       return sender.send(
           account,
           trace,
           new Command.SubmitImport(submit.request(), submit.accessKeyId(), noSpaceRefusal),
-          accessKeyId);
+          accessKeyId,
+          conditions);
     }
     return CompletableFuture.completedFuture(
         new CommandOutcome("refused", Optional.empty(), noSpaceRefusal, clock.instant()));

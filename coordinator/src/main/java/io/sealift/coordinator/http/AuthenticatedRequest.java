@@ -11,4 +11,6 @@ public interface AuthenticatedRequest {
   CallerIdentity identity();
 
   TraceParent trace();
+
+  RequestedChange change();
 }

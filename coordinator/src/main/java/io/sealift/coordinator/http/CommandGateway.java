@@ -1,8 +1,10 @@
 package io.sealift.coordinator.http;
 
 import io.sealift.coordinator.command.Command;
+import io.sealift.coordinator.command.Conditions;
 import io.sealift.coordinator.engine.CommandSender;
 import io.sealift.coordinator.state.CommandOutcome;
+import io.sealift.protocol.api.ConsequenceList;
 import io.sealift.protocol.api.RefusedException;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -30,13 +32,37 @@ public record CommandGateway(CommandSender sender, Executor workers) {
    */
   public <T> CompletionStage<T> decide(
       AuthenticatedRequest request, Command command, Function<CommandOutcome, T> toResponse) {
+    Conditions conditions = request.change().conditions();
+    return ask(request, command, conditions)
+        .thenApply(outcome -> {
+          if (conditions.dryRun()) {
+            throw new RequestedChange.DryRunEnd();
+          }
+          return toResponse.apply(outcome);
+        });
+  }
+
+  /** Returns the consequences that the command would have, for an endpoint with its own dry run. */
+  public CompletionStage<ConsequenceList> dryRun(AuthenticatedRequest request, Command command) {
+    return ask(request, command, request.change().conditions().asDryRun())
+        .thenApply(_ -> request.change().consequences());
+  }
+
+  private CompletionStage<CommandOutcome> ask(
+      AuthenticatedRequest request, Command command, Conditions conditions) {
     return sender
         .send(
             request.account(),
             request.trace(),
             command,
-            Optional.of(request.identity().accessKeyId()))
-        .thenApplyAsync(outcome -> toResponse.apply(requireAccepted(outcome)), workers);
+            Optional.of(request.identity().accessKeyId()),
+            conditions)
+        .thenApplyAsync(
+            outcome -> {
+              request.change().record(outcome, conditions);
+              return requireAccepted(outcome);
+            },
+            workers);
   }
 
   private static CommandOutcome requireAccepted(CommandOutcome outcome) {

@@ -9,6 +9,7 @@ import io.sealift.model.AccessRight;
 import io.sealift.model.AccountId;
 import io.sealift.model.TraceParent;
 import io.sealift.protocol.api.AccountRole;
+import io.sealift.protocol.api.ConsequenceList;
 import io.sealift.protocol.api.Empty;
 import io.sealift.protocol.api.RefusalReason;
 import io.sealift.protocol.api.RefusedException;
@@ -43,6 +44,7 @@ public record RestCall(
     Map<String, String> query,
     Buffer body,
     RequestAuditRecorder audit,
+    RequestedChange change,
     RequestPipeline.Services services)
     implements AuthenticatedRequest, RestCallBuilder.With {
 
@@ -69,6 +71,19 @@ public record RestCall(
    */
   public <T> CompletionStage<T> send(Command command, Function<String, T> toResponse) {
     return services.commands().send(this, command, toResponse);
+  }
+
+  /** Lists the consequences of a command without carrying it out, and goes on with the request. */
+  public CompletionStage<ConsequenceList> dryRun(Command command) {
+    return services.commands().dryRun(this, command);
+  }
+
+  /**
+   * Whether the request must change nothing. Such a request ends when its first command is decided,
+   * so an endpoint needs this only if it acts before that.
+   */
+  public boolean isDryRun() {
+    return change.conditions().dryRun();
   }
 
   /**

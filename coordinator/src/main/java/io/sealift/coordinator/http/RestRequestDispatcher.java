@@ -5,6 +5,7 @@ import com.fasterxml.jackson.databind.node.MissingNode;
 import io.sealift.coordinator.account.AccessKeyRestrictions;
 import io.sealift.coordinator.account.Authenticator.ReplayEffect;
 import io.sealift.coordinator.audit.RequestAuditRecorder;
+import io.sealift.coordinator.command.Conditions;
 import io.sealift.coordinator.http.RequestHead.BodyFormat;
 import io.sealift.coordinator.http.RequestPipeline.ErrorResponse;
 import io.sealift.coordinator.http.RestAuthenticator.Access;
@@ -43,8 +44,10 @@ record RestRequestDispatcher(
    * allowed query parameters.
    *
    * @param action method and path, as the audit log names them
+   * @param takesConditions whether the engine makes all its changes, so that it has a dry run
    */
-  record EndpointSpec(Access access, int maxBodyBytes, Set<String> query, String action) {}
+  record EndpointSpec(
+      Access access, int maxBodyBytes, Set<String> query, String action, boolean takesConditions) {}
 
   void handle(
       HttpServerRequest request,
@@ -54,13 +57,21 @@ record RestRequestDispatcher(
     HttpExchange exchange = pipeline.begin(request, ids.next());
     Map<String, String> query;
     RequestHead head;
+    RequestedChange change;
     try {
       head = RequestHead.of(exchange, BodyFormat.JSON, spec.maxBodyBytes());
       Set<String> allowedParameters = new HashSet<>(spec.query());
       if (AccessKeyRestrictions.allowsImpersonation(spec.action())) {
         allowedParameters.add(Impersonation.PARAMETER);
       }
+      if (spec.takesConditions()) {
+        allowedParameters.addAll(RequestedChange.PARAMETERS);
+      }
       query = head.query().toMapAllowing(allowedParameters);
+      change =
+          spec.takesConditions()
+              ? RequestedChange.of(query, request.headers().getAll("if-match"))
+              : new RequestedChange(Conditions.NONE);
     } catch (RefusedException e) {
       pipeline.write(exchange, response(exchange, e.refusal()));
       return;
@@ -72,12 +83,17 @@ record RestRequestDispatcher(
           if (!head.isGet()) {
             audit.markAsChange();
           }
+          if (change.conditions().dryRun()) {
+            audit.markAsDryRun();
+          }
           path.forEach(audit::addIds);
-          return run(new Request(exchange, head, spec, workers, audit), path, query, handler);
+          return run(
+              new Request(exchange, head, spec, workers, audit, change), path, query, handler);
         },
         failure -> {
           Refusal refusal = RequestPipeline.refusal(exchange, failure);
-          return new ErrorResponse(refusal.code().name(), response(exchange, refusal));
+          return new ErrorResponse(
+              refusal.code().name(), change.addTo(response(exchange, refusal)));
         });
   }
 
@@ -86,7 +102,8 @@ record RestRequestDispatcher(
       RequestHead head,
       EndpointSpec spec,
       Executor workers,
-      RequestAuditRecorder audit) {}
+      RequestAuditRecorder audit,
+      RequestedChange change) {}
 
   private CompletionStage<Response> run(
       Request request, Map<String, String> path, Map<String, String> query, RouteHandler handler) {
@@ -109,7 +126,7 @@ record RestRequestDispatcher(
           if (response instanceof Response.Json json) {
             audit.addResponse(json.body());
           }
-          return response;
+          return request.change().addTo(response);
         });
   }
 
@@ -117,10 +134,14 @@ record RestRequestDispatcher(
    * Runs the endpoint. If the request is refused with a suggested command, adapts that suggestion
    * to the caller's permissions.
    */
-  private static CompletionStage<Response> runEndpoint(RestCall call, RouteHandler handler) {
+  static CompletionStage<Response> runEndpoint(RestCall call, RouteHandler handler) {
     return CompletableFuture.completedFuture(call)
         .thenCompose(handler::handle)
+        .thenApply(response -> call.isDryRun() ? call.change().dryRunResponse() : response)
         .exceptionallyCompose(failure -> {
+          if (RequestPipeline.unwrap(failure) instanceof RequestedChange.DryRunEnd) {
+            return CompletableFuture.completedFuture(call.change().dryRunResponse());
+          }
           if (RequestPipeline.unwrap(failure) instanceof RefusedException refused
               && refused.refusal().remedy().isPresent()) {
             Remedy remedy = refused.refusal().remedy().get();
@@ -192,6 +213,7 @@ record RestRequestDispatcher(
             endpointQuery,
             admitted.body(),
             request.audit(),
+            request.change(),
             pipeline.services());
     return Impersonation.forOwner(call, Optional.ofNullable(query.get(Impersonation.PARAMETER)));
   }

@@ -81,11 +81,20 @@ public final class Routes {
   }
 
   /**
-   * Adds an authenticated DELETE endpoint. The components of the {@code query} record classes name
-   * its query parameters.
+   * Adds an authenticated POST or DELETE endpoint that makes its changes by a command to the
+   * engine. It gets a dry run, conditions and the list of consequences without code of its own. The
+   * components of the {@code query} record classes name its query parameters.
    */
-  public Routes delete(ApiRoute<?, ?> route, RouteHandler handler, Class<?>... query) {
-    return add(route, Access.SIGNED, 0, parameters(query), handler);
+  public Routes change(ApiRoute<?, ?> route, RouteHandler handler, Class<?>... query) {
+    return change(route, route.method().equals("POST") ? MAX_BODY_BYTES : 0, handler, query);
+  }
+
+  public Routes change(
+      ApiRoute<?, ?> route, int maxBodyBytes, RouteHandler handler, Class<?>... query) {
+    return add(
+        route,
+        new EndpointSpec(Access.SIGNED, maxBodyBytes, parameters(query), route.toString(), true),
+        handler);
   }
 
   private static Set<String> parameters(Class<?>... records) {
@@ -102,12 +111,9 @@ public final class Routes {
     return names;
   }
 
+  /** Adds an authenticated POST endpoint that does not change the cluster state. */
   public Routes post(ApiRoute<?, ?> route, RouteHandler handler) {
-    return post(route, MAX_BODY_BYTES, handler);
-  }
-
-  public Routes post(ApiRoute<?, ?> route, int maxBodyBytes, RouteHandler handler) {
-    return add(route, Access.SIGNED, maxBodyBytes, Set.of(), handler);
+    return add(route, Access.SIGNED, MAX_BODY_BYTES, Set.of(), handler);
   }
 
   /** Refuses every request below a path. The path does not appear in the OpenAPI document. */
@@ -161,7 +167,11 @@ public final class Routes {
       int maxBodyBytes,
       Set<String> query,
       RouteHandler handler) {
-    EndpointSpec spec = new EndpointSpec(access, maxBodyBytes, query, route.toString());
+    return add(
+        route, new EndpointSpec(access, maxBodyBytes, query, route.toString(), false), handler);
+  }
+
+  private Routes add(ApiRoute<?, ?> route, EndpointSpec spec, RouteHandler handler) {
     routes.put(route, new Route(spec, handler));
     methods.computeIfAbsent(route.path(), key -> new ArrayList<>()).add(route.method());
     return this;

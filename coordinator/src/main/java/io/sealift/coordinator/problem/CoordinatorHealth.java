@@ -66,9 +66,9 @@ public final class CoordinatorHealth {
    * as not ready for some seconds.
    */
   public CommandSender watching(CommandSender sender) {
-    return (account, trace, command, accessKeyId) ->
+    return (account, trace, command, accessKeyId, conditions) ->
         sender
-            .send(account, trace, command, accessKeyId)
+            .send(account, trace, command, accessKeyId, conditions)
             .whenComplete((outcome, problem) -> {
               if (problem == null) {
                 kafka.markResolved(CHANGES_COMPONENT);

@@ -11,7 +11,8 @@ import java.util.Optional;
 
 /**
  * Finds the names whose hosts get no version, or an older one, until a person acts. Withdrawals,
- * restores and disabled access keys cause this, also for a name without a replication rule.
+ * restores, changed rules and disabled access keys cause this, also for a name without a
+ * replication rule.
  */
 record UnreleasedNameChecks(ClusterState state) {
   void check(List<ProblemFinding> findings) {
@@ -63,17 +64,21 @@ record UnreleasedNameChecks(ClusterState state) {
   }
 
   private static ProblemFinding heldFinding(Version version) {
-    String message =
-        version.isTrusted()
-            ? " came back unreleased"
-            : " was imported with an access key that no longer works";
+    String message = " came back unreleased";
+    String detail =
+        "A restore has found it, but no site shows that it was released. It may have failed its"
+            + " test.";
+    if (!version.isTrusted()) {
+      message = " was imported with an access key that no longer works";
+      detail = "The key was disabled or has expired, so the rule does not release its versions.";
+    } else if (version.isHeld()) {
+      message = " waits for your release";
+      detail =
+          "It was unapproved or incomplete when its rule, or what the rule waited for, changed.";
+    }
     return new ProblemFinding(
             ProblemCode.RELEASE_HELD, version.id().nameId(), version.id() + message)
-        .detail(
-            version.isTrusted()
-                ? "A restore has found it, but no site shows that it was released. It may have"
-                    + " failed its test."
-                : "The key was disabled or has expired, so the rule does not release its versions.")
+        .detail(detail)
         .remedy(Remedy.of("if you have tested it yourself", "image release", version.id()))
         .warning();
   }

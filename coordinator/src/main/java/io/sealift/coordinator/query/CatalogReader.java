@@ -216,7 +216,8 @@ public record CatalogReader(ProgressAggregator progress, LiveAgents agents) {
                         .build(state)
                         .filter(build -> signature.matches(version.id().statement(build)))
                         .isPresent()),
-            isOwn ? ImageNameRecord.of(state, version.id().nameId()).rule() : Optional.empty()));
+            isOwn ? ImageNameRecord.of(state, version.id().nameId()).rule() : Optional.empty()),
+        Optional.empty());
   }
 
   /**

@@ -1,6 +1,7 @@
 package io.sealift.coordinator.query;
 
 import io.sealift.coordinator.policy.CatalogPolicy;
+import io.sealift.coordinator.policy.Revisions;
 import io.sealift.coordinator.policy.replication.ReplicationPlanner;
 import io.sealift.coordinator.policy.replication.ReplicationPlanner.Blocked;
 import io.sealift.coordinator.policy.retention.RetainedVersions;
@@ -112,6 +113,9 @@ public record ImageNameReader(CatalogReader catalog, JobReader jobs, CatalogPoli
                 planner(versions, replicationRule, policy, catalog.agents(), now),
                 RetainedVersions.of(versions, replicationRule)));
     Optional<Version> latest = versions.latest();
+    Optional<Revisions> revisions =
+        Optional.of(new Revisions(versions.state()))
+            .filter(_ -> versions.viewer().equals(versions.id().account()));
     return new NameJson(
         versions.id().name(),
         versions.id().account(),
@@ -126,7 +130,9 @@ public record ImageNameReader(CatalogReader catalog, JobReader jobs, CatalogPoli
             .map(version ->
                 json(versions, evaluation, version, latest.equals(Optional.of(version)), now))
             .toList(),
-        hosts.isEmpty() ? Optional.empty() : Optional.of(hosts));
+        hosts.isEmpty() ? Optional.empty() : Optional.of(hosts),
+        revisions.map(own -> own.ofRule(versions.id())),
+        revisions.map(own -> own.ofShares(versions.id())));
   }
 
   private List<HostReportApi.FollowerJson> hosts(ImageVersions versions) {

@@ -55,7 +55,9 @@ public record ImageNameScopeFilter(AccessScope scope) {
         versions,
         json.hosts()
             .map(allHosts -> allHosts.stream().filter(host -> scope.covers(host.region())).toList())
-            .filter(hosts -> !hosts.isEmpty()));
+            .filter(hosts -> !hosts.isEmpty()),
+        Optional.empty(),
+        Optional.empty());
   }
 
   private VersionJson restrict(VersionJson json) {

@@ -1,5 +1,6 @@
 package io.sealift.coordinator.query;
 
+import io.sealift.coordinator.policy.Revisions;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.progress.ProgressAggregator;
 import io.sealift.coordinator.state.KeyRingRecord;
@@ -120,7 +121,8 @@ public record RegionReader(LiveAgents agents, ProgressAggregator progress) {
         settings.calendar().rateAt(now),
         settings.maxOfflineSeconds(),
         settings.sendCalendar().map(calendar -> sendLimit(calendar, liveAgents, now)),
-        agents.diagnoses().zone(region));
+        agents.diagnoses().zone(region),
+        Optional.of(new Revisions(state).ofRegion(region)));
   }
 
   private static RegionJson.SendLimit sendLimit(

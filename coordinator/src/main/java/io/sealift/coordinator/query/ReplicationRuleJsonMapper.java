@@ -72,7 +72,7 @@ final class ReplicationRuleJsonMapper {
   /** Describes the version's wait for an approval; empty if it does not wait for one. */
   static Optional<VersionJson.Approval> approval(
       ImageVersions versions, ReplicationRule rule, Version version, Instant now) {
-    if (!rule.manual()
+    if (!(rule.manual() || version.isHeld())
         || !version.has(Version.Status.READY)
         || version.number() < versions.latest().map(Version::number).orElse(0)) {
       return Optional.empty();

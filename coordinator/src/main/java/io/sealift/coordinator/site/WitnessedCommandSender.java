@@ -1,6 +1,7 @@
 package io.sealift.coordinator.site;
 
 import io.sealift.coordinator.command.Command;
+import io.sealift.coordinator.command.Conditions;
 import io.sealift.coordinator.engine.CommandSender;
 import io.sealift.coordinator.progress.ViewSyncTracker;
 import io.sealift.coordinator.query.StateReader;
@@ -26,9 +27,14 @@ public record WitnessedCommandSender(
     implements CommandSender {
   @Override
   public CompletableFuture<CommandOutcome> send(
-      AccountId account, TraceParent trace, Command command, Optional<String> accessKeyId) {
-    CompletableFuture<CommandOutcome> decided = sender.send(account, trace, command, accessKeyId);
-    if (command.addsData()) {
+      AccountId account,
+      TraceParent trace,
+      Command command,
+      Optional<String> accessKeyId,
+      Conditions conditions) {
+    CompletableFuture<CommandOutcome> decided =
+        sender.send(account, trace, command, accessKeyId, conditions);
+    if (command.addsData() || conditions.dryRun()) {
       return decided;
     }
     return decided.thenCompose(outcome -> {

@@ -1,6 +1,7 @@
 package io.sealift.coordinator.state;
 
 import com.fasterxml.jackson.annotation.JsonTypeName;
+import io.sealift.protocol.api.ConsequenceList;
 import io.sealift.protocol.api.ImportAnswer;
 import io.sealift.protocol.api.Refusal;
 import java.time.Instant;
@@ -13,6 +14,7 @@ import java.util.Optional;
  * @param subject the id of the created or changed object, if the command was accepted
  * @param refusal the reason, if the command was refused
  * @param importAnswer the detailed result, if the command was an import
+ * @param consequences absent if the command has none, unless its sender has asked for them
  */
 @JsonTypeName("outcome")
 public record CommandOutcome(
@@ -20,13 +22,14 @@ public record CommandOutcome(
     Optional<String> subject,
     Optional<Refusal> refusal,
     Optional<ImportAnswer> importAnswer,
+    Optional<ConsequenceList> consequences,
     Instant at)
     implements Entity {
   public static final String KIND = "outcome/";
 
   public CommandOutcome(
       String commandId, Optional<String> subject, Optional<Refusal> refusal, Instant at) {
-    this(commandId, subject, refusal, Optional.empty(), at);
+    this(commandId, subject, refusal, Optional.empty(), Optional.empty(), at);
   }
 
   @Override

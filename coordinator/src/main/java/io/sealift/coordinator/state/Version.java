@@ -30,6 +30,7 @@ import java.util.stream.Stream;
  * @param pilotSince when the test at the present pilots began, in {@code EngineClock}
  * @param recovery present if a restore or a rebuild has found the version, or a site's proof about
  *     it
+ * @param held true if a request would have released it in passing; otherwise absent
  */
 @JsonTypeName("image-version")
 @RecordBuilder
@@ -46,7 +47,8 @@ public record Version(
     Optional<Instant> createdAt,
     Optional<Instant> readyAt,
     Optional<Instant> pilotSince,
-    Optional<Recovery> recovery)
+    Optional<Recovery> recovery,
+    Optional<Boolean> held)
     implements Entity, VersionBuilder.With {
 
   public static final String KIND = "version/";
@@ -132,15 +134,21 @@ public record Version(
 
   /**
    * Whether only a person or a pilot's test may release this version, whatever its rule says now.
-   * Either the rule under which it was waiting may have been lost with the journal, or the access
-   * key of its import is no longer valid.
+   * The rule under which it was waiting has changed or may have been lost with the journal, or the
+   * access key of its import is no longer valid.
    */
   public boolean needsApproval() {
     return status != Status.RELEASED
-        && (!isTrusted()
+        && (isHeld()
+            || !isTrusted()
             || recovery
                 .filter(recoveryInfo -> recoveryInfo.proof() == Proof.UNAPPROVED)
                 .isPresent());
+  }
+
+  /** Whether only a person may release this version, and not even a pilot's test. */
+  public boolean isHeld() {
+    return held.orElse(false);
   }
 
   /** Whether decisions may rest on the import of this version; see {@link Importer#trusted}. */

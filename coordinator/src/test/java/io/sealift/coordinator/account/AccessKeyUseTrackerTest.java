@@ -25,7 +25,7 @@ class AccessKeyUseTrackerTest {
     replica.apply(account.key(), account);
     List<AccountCommand.RecordKeyUses> sent = new ArrayList<>();
     CommandSender engine =
-        (caller, trace, command, accessKeyId) -> {
+        (caller, trace, command, accessKeyId, conditions) -> {
           AccountCommand.RecordKeyUses uses = (AccountCommand.RecordKeyUses) command;
           sent.add(uses);
           replica

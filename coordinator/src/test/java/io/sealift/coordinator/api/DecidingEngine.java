@@ -2,6 +2,7 @@ package io.sealift.coordinator.api;
 
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.CommandMessage;
+import io.sealift.coordinator.command.Conditions;
 import io.sealift.coordinator.decision.EngineDecider;
 import io.sealift.coordinator.decision.TestPolicies;
 import io.sealift.coordinator.decision.batch.BatchChanges;
@@ -47,10 +48,16 @@ public final class DecidingEngine implements FakeEngine.Decision {
 
   @Override
   public CommandOutcome decide(AccountId account, Command command) {
+    return decide(account, command, Conditions.NONE);
+  }
+
+  @Override
+  public CommandOutcome decide(AccountId account, Command command, Conditions conditions) {
     String id = "c-" + commands.incrementAndGet();
     return replica.read(state -> {
       BatchChanges changes = new BatchChanges(state, FakeJournal.NOW);
-      CommandMessage message = new CommandMessage(id, account, command, Optional.empty());
+      CommandMessage message =
+          new CommandMessage(id, account, command, Optional.empty(), Optional.of(conditions));
       decider.command(changes, message, FakeJournal.NOW.plusSeconds(1));
       changes.records().forEach((key, entity) -> wrote(state, key, entity));
       return state.find(CommandOutcome.class, CommandOutcome.key(id)).orElseThrow();

@@ -1,6 +1,7 @@
 package io.sealift.coordinator.api;
 
 import io.sealift.coordinator.command.Command;
+import io.sealift.coordinator.command.Conditions;
 import io.sealift.coordinator.engine.CommandSender;
 import io.sealift.coordinator.engine.EngineUnavailableException;
 import io.sealift.coordinator.state.CommandOutcome;
@@ -24,21 +25,28 @@ public final class FakeEngine implements CommandSender {
   @FunctionalInterface
   public interface Decision {
     CommandOutcome decide(AccountId account, Command command) throws EngineUnavailableException;
+
+    default CommandOutcome decide(AccountId account, Command command, Conditions conditions)
+        throws EngineUnavailableException {
+      return decide(account, command);
+    }
   }
 
   /** A decision that depends on the sender's access key. */
   @FunctionalInterface
   interface KeyedDecision {
-    CommandOutcome decide(AccountId account, Command command, Optional<String> accessKeyId)
+    CommandOutcome decide(
+        AccountId account, Command command, Optional<String> accessKeyId, Conditions conditions)
         throws EngineUnavailableException;
   }
 
   private final List<Sent> sent = new CopyOnWriteArrayList<>();
   private volatile KeyedDecision decision =
-      (account, command, key) -> accepted("nothing-was-planned");
+      (account, command, key, conditions) -> accepted("nothing-was-planned");
 
   public void decides(Decision planned) {
-    decidesWithKey((account, command, key) -> planned.decide(account, command));
+    decidesWithKey(
+        (account, command, key, conditions) -> planned.decide(account, command, conditions));
   }
 
   void decidesWithKey(KeyedDecision planned) {
@@ -59,6 +67,7 @@ public final class FakeEngine implements CommandSender {
         answer.jobId().map(CopyJobId::value),
         Optional.empty(),
         Optional.of(answer),
+        Optional.empty(),
         Instant.EPOCH);
   }
 
@@ -69,12 +78,16 @@ public final class FakeEngine implements CommandSender {
 
   @Override
   public CompletableFuture<CommandOutcome> send(
-      AccountId account, TraceParent trace, Command command, Optional<String> accessKeyId) {
+      AccountId account,
+      TraceParent trace,
+      Command command,
+      Optional<String> accessKeyId,
+      Conditions conditions) {
     sent.add(new Sent(account, command, trace, Thread.currentThread().getName()));
     return CompletableFuture.supplyAsync(
         () -> {
           try {
-            return decision.decide(account, command, accessKeyId);
+            return decision.decide(account, command, accessKeyId, conditions);
           } catch (EngineUnavailableException e) {
             throw new CompletionException(e);
           }

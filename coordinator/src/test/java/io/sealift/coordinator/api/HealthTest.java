@@ -36,7 +36,7 @@ final class HealthTest {
             Optional::empty,
             Optional::empty);
     CommandSender late =
-        (account, trace, command, accessKeyId) ->
+        (account, trace, command, accessKeyId, conditions) ->
             CompletableFuture.failedFuture(new EngineUnavailableException("late"));
     Command change = new Command.AcceptStore("east");
 

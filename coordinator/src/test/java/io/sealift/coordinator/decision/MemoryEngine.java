@@ -6,6 +6,7 @@ import static io.sealift.coordinator.TestCommands.submitImport;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.CommandMessage;
+import io.sealift.coordinator.command.Conditions;
 import io.sealift.coordinator.decision.batch.BatchChanges;
 import io.sealift.coordinator.decision.batch.EnginePolicy;
 import io.sealift.coordinator.state.CommandOutcome;
@@ -95,18 +96,22 @@ public final class MemoryEngine {
   }
 
   public CommandOutcome decide(AccountId account, Command command) {
-    return decide(account, command, Optional.empty());
+    return decide(account, command, Optional.empty(), Conditions.NONE);
   }
 
   /** Decides a command that an access key has sent. */
   public synchronized CommandOutcome decide(
-      AccountId account, Command command, Optional<String> accessKeyId) {
+      AccountId account, Command command, Optional<String> accessKeyId, Conditions conditions) {
     CommandOutcome outcome =
-        cluster.command(new CommandMessage("c-" + cluster.next(), account, command, accessKeyId));
-    if (outcome
-        .importAnswer()
-        .filter(answer -> answer.outcome().isAnyOf(Outcome.NEW_VERSION, Outcome.FILLS))
-        .isPresent()) {
+        cluster.command(
+            new CommandMessage(
+                "c-" + cluster.next(), account, command, accessKeyId, Optional.of(conditions)));
+    if (!conditions.dryRun()
+        && outcome.refusal().isEmpty()
+        && outcome
+            .importAnswer()
+            .filter(answer -> answer.outcome().isAnyOf(Outcome.NEW_VERSION, Outcome.FILLS))
+            .isPresent()) {
       useSmallBlocks(new CopyJobId(outcome.subject().orElseThrow()));
     }
     work();

@@ -109,6 +109,11 @@ public final class TestRule {
     return this;
   }
 
+  public TestRule automatic() {
+    manual = Optional.of(false);
+    return this;
+  }
+
   TestRule transfer(String mode) {
     transfer = Optional.of(mode);
     return this;

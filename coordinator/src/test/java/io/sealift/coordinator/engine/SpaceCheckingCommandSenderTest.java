@@ -59,7 +59,7 @@ class SpaceCheckingCommandSenderTest {
   private Optional<String> shortage = Optional.empty();
   private final CommandSender commands =
       new SpaceCheckingCommandSender(
-          (account, trace, command, accessKeyId) -> {
+          (account, trace, command, accessKeyId, conditions) -> {
             sent.add(command);
             return CompletableFuture.completedFuture(
                 new CommandOutcome("c", Optional.of("done"), Optional.empty(), Instant.EPOCH));

@@ -134,6 +134,7 @@ final class TestVersions {
             Optional.of(TestEntities.AT),
             Optional.empty(),
             Optional.empty(),
+            Optional.empty(),
             Optional.empty()));
   }
 }

@@ -62,6 +62,7 @@ final class ConsequencesTest extends ProblemsFixture {
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),
+            Optional.empty(),
             Optional.empty()));
   }
 

@@ -175,6 +175,7 @@ final class ProblemsTest extends ProblemsFixture {
             empty(),
             Optional.empty(),
             Optional.empty(),
+            Optional.empty(),
             Optional.empty()));
     assertThat(listed(ALICE_KEY)).isEmpty();
     var off = new BandwidthCalendar(Optional.of(0L), List.of(), "UTC");

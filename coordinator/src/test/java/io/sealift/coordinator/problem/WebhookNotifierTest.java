@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sealift.coordinator.account.SecretSealer;
 import io.sealift.coordinator.command.AccountCommand.SaveWebhook;
 import io.sealift.coordinator.command.Command;
+import io.sealift.coordinator.command.Conditions;
 import io.sealift.coordinator.state.CommandOutcome;
 import io.sealift.coordinator.state.EngineClaim;
 import io.sealift.coordinator.state.Restore;
@@ -71,7 +72,11 @@ final class WebhookNotifierTest {
   }
 
   private CompletableFuture<CommandOutcome> save(
-      AccountId account, TraceParent trace, Command command, Optional<String> accessKeyId) {
+      AccountId account,
+      TraceParent trace,
+      Command command,
+      Optional<String> accessKeyId,
+      Conditions conditions) {
     JsonMessageCodec<Command> codec = JsonMessageCodec.of(Command.class);
     try {
       if (journalWorks) {

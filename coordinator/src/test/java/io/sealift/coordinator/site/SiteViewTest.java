@@ -428,7 +428,8 @@ class SiteViewTest {
     var outcome = new CommandOutcome("c-1", Optional.of("web"), Optional.empty(), cluster.now);
     CommandSender sender =
         new WitnessedCommandSender(
-            (account, trace, command, key) -> CompletableFuture.completedFuture(outcome),
+            (account, trace, command, key, conditions) ->
+                CompletableFuture.completedFuture(outcome),
             journal,
             viewSync,
             new ManualRuntime(() -> cluster.now));

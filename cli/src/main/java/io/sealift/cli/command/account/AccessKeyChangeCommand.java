@@ -1,5 +1,8 @@
 package io.sealift.cli.command.account;
 
+import io.sealift.protocol.api.Empty;
+import io.sealift.cli.command.DryRunOption;
+import picocli.CommandLine.Mixin;
 import io.sealift.cli.argument.UrlPathIdValidator;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.client.ApiClient;
@@ -34,12 +37,17 @@ public abstract class AccessKeyChangeCommand extends ClientCommand {
   @Parameters(index = "1", paramLabel = "KEY", description = "The access key's id.")
   private String accessKeyId = "";
 
+@Mixin DryRunOption dryRun = new DryRunOption();
+
   /** {@code account key-enable}: enables a disabled access key. */
   @Command(description = "Enable an access key.")
   public static final class Enable extends AccessKeyChangeCommand {
     @Override
     protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
-      client.call(AccountApi.ENABLE_ACCESS_KEY.of(account(), key()));
+      if (dryRun.preview(client, commandOutput, AccountApi.ENABLE_ACCESS_KEY.of(account(), key()), new Empty())) {
+return;
+}
+client.call(AccountApi.ENABLE_ACCESS_KEY.of(account(), key()));
       siteSync().await();
       printResult(Map.of("accessKeyId", key()), Map.of());
     }
@@ -51,6 +59,10 @@ public abstract class AccessKeyChangeCommand extends ClientCommand {
     @Override
     protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
       var deleteRoute = AccountApi.DELETE_ACCESS_KEY.of(account(), key());
+if (dryRun.preview(client, commandOutput, deleteRoute, new Empty())) {
+return;
+}
+
       List<RegionId> scope = regionsInScope(client);
       client.call(deleteRoute);
       printResult(Map.of("accessKeyId", key()), warnOfLaggingSites(scope));
@@ -65,6 +77,10 @@ public abstract class AccessKeyChangeCommand extends ClientCommand {
     @Override
     protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
       var disableRoute = AccountApi.DISABLE_ACCESS_KEY.of(account(), key());
+if (dryRun.preview(client, commandOutput, disableRoute, new DisableRequest(Optional.empty()))) {
+return;
+}
+
       List<RegionId> scope = regionsInScope(client);
       DisabledAccessKey disabled = client.call(disableRoute, new DisableRequest(Optional.empty()));
       disabled.undone().ifPresent(this::describeUndone);

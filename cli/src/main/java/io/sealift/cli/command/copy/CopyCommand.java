@@ -66,6 +66,7 @@ public final class CopyCommand extends AbstractJobWatchingCommand {
     CopyRequest request = options.request(submitClient, kind, original);
     if (options.dryRun()) {
       exitWith(printPlan(submitClient.call(JobApi.PLAN_JOB, request), request.region()));
+commandOutput.takeConsequenceLines().forEach(commandOutput::line);
       return;
     }
     String name = options.nameFor(original);
@@ -112,7 +113,8 @@ public final class CopyCommand extends AbstractJobWatchingCommand {
     }
     ShortList.lines(submitted.jobs().keySet().stream().map(id -> "job: " + id).toList())
         .forEach(commandOutput::line);
-    if (!wait) {
+    printConsequences();
+if (!wait) {
       commandOutput.result(submitted.accepted(), result);
       suggest("follow it", "job watch", submitted.accepted().jobId());
       return;

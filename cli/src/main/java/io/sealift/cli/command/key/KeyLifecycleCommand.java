@@ -1,5 +1,7 @@
 package io.sealift.cli.command.key;
 
+import io.sealift.protocol.api.Empty;
+import io.sealift.cli.command.DryRunOption;
 import io.sealift.cli.argument.ResourceArgument;
 import io.sealift.cli.argument.ResourceResolver;
 import io.sealift.cli.command.ClientCommand;
@@ -24,27 +26,28 @@ public final class KeyLifecycleCommand extends ClientCommand {
 
   private static final String LAGGING_SITE_WARNING = "may still use the key";
 
-  private final ApiRoute<?, OperationAccepted> route;
+  private final ApiRoute<Object, OperationAccepted> route;
 
   @Mixin private ResourceArgument key = new ResourceArgument();
 
-  public KeyLifecycleCommand(ApiRoute<?, OperationAccepted> route) {
-    this.route = route;
+  @Mixin private DryRunOption dryRun = new DryRunOption();
+
+public KeyLifecycleCommand(ApiRoute<?, OperationAccepted> route) {
+    this.route = new ApiRoute<>(route.method(), route.path(), route.responseType(), route.repeatable());
   }
 
   @Override
   protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
     String keyId = key.id(client, ResourceResolver.Kind.KEY);
-    boolean isDeletion = route.equals(KeyApi.SCHEDULE_KEY_DELETION);
-    OperationAccepted accepted =
-        isDeletion
-            ? client.call(
-                KeyApi.SCHEDULE_KEY_DELETION.of(keyId),
-                new KeyDeletion(spec().findOption("--days").<Integer>getValue()))
-            : client.call(route.of(keyId));
+    boolean isDeletion = route.path().equals(KeyApi.SCHEDULE_KEY_DELETION.path());
+    Object request = isDeletion ? new KeyDeletion(spec().findOption("--days").<Integer>getValue()) : new Empty();
+    if (dryRun.preview(client, commandOutput, route.of(keyId), request)) {
+      return;
+    }
+    OperationAccepted accepted = client.call(route.of(keyId), request);
     // When disabling or deleting a key, do not wait for an offline site. Only the site can change
     // its key ring, so the request stays pending in the journal until the site is back.
-    boolean revokesKey = isDeletion || route.equals(KeyApi.DISABLE_KEY);
+    boolean revokesKey = isDeletion || route.path().equals(KeyApi.DISABLE_KEY.path());
     OperationJson operation =
         revokesKey
             ? new OperationWaiter(this, client).awaitOrLeave(accepted)
@@ -68,8 +71,6 @@ public final class KeyLifecycleCommand extends ClientCommand {
             : operation.result().orElse("");
     commandOutput.result(new Result(keyId, spec().name(), result, isPending), laggingSites);
     commandOutput.line(result);
-    if (isDeletion) {
-      warn("after the deletion, no disk that 'disk create' made under this key opens" + " again");
-    }
+    
   }
 }

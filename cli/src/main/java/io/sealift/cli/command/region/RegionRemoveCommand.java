@@ -46,8 +46,12 @@ public final class RegionRemoveCommand extends ClientCommand {
     if (dryRun) {
       if (!losses.hubOf().isEmpty()) {
         commandOutput.line("A hub cannot be removed while regions fetch from it.");
-      } else if (!force && (!losses.onlyCopies().isEmpty() || losses.offlineLimit())) {
-        commandOutput.line("The removal needs --force.");
+      } else {
+        commandOutput.addConsequences(client.dryRun(RegionApi.REMOVE_REGION.of(id), new RemovalQuery(Optional.of(true))).consequences());
+        commandOutput.takeConsequenceLines().forEach(commandOutput::line);
+        if (!force && (!losses.onlyCopies().isEmpty() || losses.offlineLimit())) {
+          commandOutput.line("The removal needs --force.");
+        }
       }
       commandOutput.result(losses);
       return;
@@ -70,7 +74,7 @@ public final class RegionRemoveCommand extends ClientCommand {
                     losses.region(), losses.images(), losses.keys(), losses.holds(), losses.jobs())
                 .map(Object::toString)
                 .toList()));
-    losses.onlyCopies().forEach(image -> commandOutput.line("only copy: " + image));
+    
     if (!losses.rules().isEmpty()) {
       commandOutput.line("named in the replication rule of " + ShortList.of(losses.rules()));
     }

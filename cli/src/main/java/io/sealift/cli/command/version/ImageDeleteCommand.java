@@ -1,5 +1,6 @@
 package io.sealift.cli.command.version;
 
+import io.sealift.cli.command.DryRunOption;
 import io.sealift.cli.argument.ResourceArgument;
 import io.sealift.cli.argument.ResourceResolver;
 import io.sealift.cli.command.ClientCommand;
@@ -44,14 +45,18 @@ public final class ImageDeleteCommand extends ClientCommand {
   @Option(names = "--force", description = "Also if linked disks hold it. They stop working.")
   private boolean force;
 
-  @Override
+  @Mixin private DryRunOption dryRun = new DryRunOption();
+
+@Override
   protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
     if (!allVersions && ResourceResolver.Kind.IMAGE.mayBeIdPrefix(image.name())) {
       String id = image.id(client, ResourceResolver.Kind.IMAGE);
       if (id.startsWith(image.name())) {
         ImageDeletion deletion = new ImageDeletion(flag(keepSnapshots), flag(force));
-        commandOutput.result(
-            client.call(ImageApi.DELETE_IMAGE.of(id), deletion), warnOfLaggingSites());
+        if (dryRun.preview(client, commandOutput, ImageApi.DELETE_IMAGE.of(id), deletion)) {
+return;
+}
+commandOutput.result(client.call(ImageApi.DELETE_IMAGE.of(id), deletion), warnOfLaggingSites());
         commandOutput.line("deleted " + id);
         return;
       }
@@ -68,7 +73,10 @@ public final class ImageDeleteCommand extends ClientCommand {
             Optional.of(allVersions),
             Optional.of(keepSnapshots),
             flag(force));
-    VersionsDeleted deleted = client.call(VersionApi.DELETE_VERSIONS, deletion);
+    if (dryRun.preview(client, commandOutput, VersionApi.DELETE_VERSIONS, deletion)) {
+return;
+}
+VersionsDeleted deleted = client.call(VersionApi.DELETE_VERSIONS, deletion);
     commandOutput.result(deleted, warnOfLaggingSites());
     commandOutput.line(
         "deleted %s%s: %s"

@@ -1,5 +1,7 @@
 package io.sealift.cli.command.version;
 
+import io.sealift.protocol.api.Consequence;
+import io.sealift.cli.command.DryRunOption;
 import io.sealift.cli.argument.DurationArgumentParser;
 import io.sealift.cli.argument.EncryptionKeyChoice;
 import io.sealift.cli.argument.RegionResolver;
@@ -137,12 +139,10 @@ public final class ImageReplicateCommand extends ClientCommand {
               + " The rule keeps the keys, not the file. none, as at first, needs no signature.")
   private @Nullable String trust;
 
-  @Option(
-      names = "--dry-run",
-      description = "Show what would be copied, released and deleted, and change nothing.")
-  private boolean dryRun;
+  @Mixin private DryRunOption dryRun = new DryRunOption();
 
-  @Option(names = "--stop", description = "Remove the rule. All images stay.")
+
+  @Option(names = "--stop", description = "Remove the rule. All images stay, and none is released.")
   private boolean stop;
 
   /** Parses a duration such as {@code 12h} into seconds. */
@@ -177,13 +177,15 @@ public final class ImageReplicateCommand extends ClientCommand {
                     transfer,
                     trust)
                 .anyMatch(Objects::nonNull);
-    if (stop && (dryRun || hasChanges)) {
-      throw CommandFailure.usage("--stop: takes no other option");
+    if (stop && hasChanges) {
+      throw CommandFailure.usage("--stop: takes no other option than --dry-run");
     }
     if (stop) {
-      NameJson imageName =
-          client.call(
-              VersionApi.STOP_REPLICATION, new NameChoice(ImageNameLookup.reference(client, name)));
+      NameChoice choice = new NameChoice(ImageNameLookup.reference(client, name));
+if (dryRun.preview(client, commandOutput, VersionApi.STOP_REPLICATION, choice)) {
+return;
+}
+NameJson imageName = client.call(VersionApi.STOP_REPLICATION, choice);
       siteSync().await();
       commandOutput.result(imageName);
       commandOutput.line(
@@ -192,7 +194,7 @@ public final class ImageReplicateCommand extends ClientCommand {
       return;
     }
     // Without an option, the command only shows the rule.
-    RuleChange change = buildChange(client, dryRun || !hasChanges);
+    RuleChange change = buildChange(client, dryRun.isSet() || !hasChanges);
     List<RegionId> before =
         targets == null && removed == null
             ? List.of()
@@ -200,15 +202,17 @@ public final class ImageReplicateCommand extends ClientCommand {
                 .map(ImageReplicateCommand::ruleRegions)
                 .orElse(List.of());
     ReplicationPlan plan = client.call(VersionApi.REPLICATE_NAME, change);
-    if (hasChanges && !dryRun) {
+    if (hasChanges && !dryRun.isSet()) {
       siteSync().await();
     }
     commandOutput.result(plan);
     print(plan);
-    ApprovalNotes.pilotsWithoutHosts(plan.after()).ifPresent(this::printNote);
+// The plan has these in more detail.
+commandOutput.omitConsequences(Consequence.Kind.VERSION_EXPIRES);
+ApprovalNotes.pilotsWithoutHosts(plan.after()).ifPresent(this::printNote);
     List<RegionId> after = ruleRegions(plan.after());
     String effect =
-        dryRun ? " would leave the rule" : " is no longer in the rule, and gets no new copies";
+        dryRun.isSet() ? " would leave the rule" : " is no longer in the rule, and gets no new copies";
     List<RegionId> droppedRegions =
         before.stream().filter(region -> !after.contains(region)).toList();
     if (ShortList.isLong(droppedRegions)) {
@@ -226,8 +230,8 @@ public final class ImageReplicateCommand extends ClientCommand {
                 text.startsWith(ALL + "=") && !text.endsWith("=" + EncryptionKeyChoice.DEFAULT))) {
       printNote("a region that is added later gets its default key, until you repeat this command");
     }
-    if (dryRun) {
-      commandOutput.line("Dry run: nothing was changed.");
+    if (dryRun.isSet()) {
+      commandOutput.endDryRun();
     } else if (!plan.copies().isEmpty()) {
       suggest("follow it", "image list", plan.after().name());
     }
@@ -322,11 +326,9 @@ public final class ImageReplicateCommand extends ClientCommand {
     ImageVersionTable.describeRule(plan.after()).ifPresent(commandOutput::line);
     ApprovalNotes.of(plan.after(), hints(), Instant.now()).forEach(commandOutput::line);
     plan.after().rule().flatMap(NameJson.Rule::versionCost).ifPresent(this::printCost);
-    String auxiliaryVerb = dryRun ? "would" : "will";
+    String auxiliaryVerb = dryRun.isSet() ? "would" : "will";
     print(plan.copies(), auxiliaryVerb + " copy " + name, "to", "");
-    for (int number : plan.releases()) {
-      commandOutput.line("%s %s:%s".formatted(dryRun ? "would release" : "released", name, number));
-    }
+    
     List<String> deletions = new ArrayList<>();
     Set<Integer> deleted = new LinkedHashSet<>(plan.deletions());
     for (VersionJson version : plan.after().versions()) {

@@ -1,5 +1,6 @@
 package io.sealift.cli.command.version;
 
+import io.sealift.cli.command.DryRunOption;
 import io.sealift.cli.argument.ResourceResolver;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.client.ApiClient;
@@ -24,7 +25,9 @@ import picocli.CommandLine.Mixin;
 public final class ImageShareCommand extends ClientCommand {
   @Mixin private ShareArguments share = new ShareArguments();
 
-  @Override
+  @Mixin private DryRunOption dryRun = new DryRunOption();
+
+@Override
   protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
     if (share.accounts().isEmpty()) {
       throw CommandFailure.usage(
@@ -32,7 +35,10 @@ public final class ImageShareCommand extends ClientCommand {
     }
     ShareChange change =
         new ShareChange(share.reference(client), Optional.of(share.accounts()), Optional.empty());
-    SharesChanged response = client.call(VersionApi.CHANGE_SHARES, change);
+    if (dryRun.preview(client, commandOutput, VersionApi.CHANGE_SHARES, change)) {
+return;
+}
+SharesChanged response = client.call(VersionApi.CHANGE_SHARES, change);
     String image = response.image();
     String extent =
         ImageName.hasVersion(image) ? "in all regions" : "all versions, also future ones";

@@ -1,5 +1,6 @@
 package io.sealift.cli.command.version;
 
+import io.sealift.cli.command.DryRunOption;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
@@ -24,17 +25,26 @@ import picocli.CommandLine.Mixin;
 public final class ImageUnshareCommand extends ClientCommand {
   @Mixin private ShareArguments share = new ShareArguments();
 
-  @Override
+  @Mixin private DryRunOption dryRun = new DryRunOption();
+
+@Override
   protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
     if (share.accounts().isEmpty()) {
       String image = share.reference(client);
+if (dryRun.preview(client, commandOutput, VersionApi.DROP_SHARE, new ShareDrop(image))) {
+return;
+}
+
       commandOutput.result(
           client.call(VersionApi.DROP_SHARE, new ShareDrop(image)), warnOfLaggingSites());
       commandOutput.line(image + " is no longer shared with you");
     } else {
       ShareChange change =
           new ShareChange(share.reference(client), Optional.empty(), Optional.of(share.accounts()));
-      SharesChanged response = client.call(VersionApi.CHANGE_SHARES, change);
+      if (dryRun.preview(client, commandOutput, VersionApi.CHANGE_SHARES, change)) {
+return;
+}
+SharesChanged response = client.call(VersionApi.CHANGE_SHARES, change);
       commandOutput.result(response, warnOfLaggingSites());
       commandOutput.line(
           "%s is not shared with %s"

@@ -1,5 +1,7 @@
 package io.sealift.cli.command.version;
 
+import picocli.CommandLine.Mixin;
+import io.sealift.cli.command.DryRunOption;
 import io.sealift.cli.argument.ResourceResolver;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.client.ApiClient;
@@ -40,6 +42,9 @@ public class VersionStateCommand extends ClientCommand {
       description = "The version, as web:7 or web@DIGEST, or the id of one of its images.")
   private String versionArgument = "";
 
+@Mixin private DryRunOption dryRun = new DryRunOption();
+
+
   /**
    * Creates a command that calls {@code route}.
    *
@@ -57,8 +62,11 @@ public class VersionStateCommand extends ClientCommand {
 
   final void change(ApiClient client, String version)
       throws IOException, InterruptedException, CommandFailure {
-    ImageJson image;
-    try {
+    if (dryRun.isSet()) {
+      dryRun.preview(client, commandOutput, route, new VersionChange(ImageNameLookup.reference(client, version), force()));
+      return;
+    }
+ImageJson image; try {
       image = new ResourceResolver(client).image(version, Optional.empty()).image();
     } catch (CommandFailure | RestFailure e) {
       boolean isMissing =
@@ -71,7 +79,8 @@ public class VersionStateCommand extends ClientCommand {
       throw e;
     }
     if (route.equals(VersionApi.ROLLBACK_VERSION)) {
-      requireUnambiguous(client, version, image.name());
+      // Only the user's own words let the coordinator refuse a name that is ambiguous.
+      client.dryRun(route, new VersionChange(ImageNameLookup.reference(client, version), force()));
     }
     // For a rollback, send the image's id instead of its name, so that a retried request cannot
     // roll back a second version.
@@ -96,34 +105,8 @@ public class VersionStateCommand extends ClientCommand {
                     ? (image.withdrawn().orElse(false) ? "no longer withdrawn" : "queued")
                     : outcome,
                 ImageVersionTable.describeLatest(imageName)));
-    if (outcome.equals("withdrawn")) {
-      adviseAfterWithdrawal(imageName, image);
-    } else if (route.equals(VersionApi.RELEASE_VERSION) && !isReleasePending) {
-      imageName.versions().stream()
-          .filter(candidate ->
-              candidate.version() == image.version() && !candidate.waitsFor().isEmpty())
-          .forEach(candidate ->
-              printNote(
-                  "not yet in %s; hosts there keep their version until it arrives"
-                      .formatted(ShortList.of(candidate.waitsFor()))));
-    }
-  }
-
-  /** Refuses a bare name while pilots use another version. The coordinator gets only an id. */
-  private static void requireUnambiguous(ApiClient client, String argument, String name)
-      throws IOException, InterruptedException, CommandFailure {
-    if (!List.of(name, name + ":latest").contains(argument.substring(argument.indexOf('/') + 1))) {
-      return;
-    }
-    for (VersionJson version :
-        ImageNameLookup.find(client, name, 1).map(NameJson::versions).orElse(List.of())) {
-      if (!version.pilots().isEmpty()) {
-        String reference = name + ":" + version.version();
-        throw CommandFailure.refused("name the version, because the pilots use " + reference)
-            .with(Remedy.of("to take the pilots back", "image rollback", reference));
-      }
-    }
-  }
+    printConsequences();
+}
 
   private Map<String, Object> awaitSites(NameJson imageName, int number)
       throws InterruptedException {
@@ -180,47 +163,6 @@ public class VersionStateCommand extends ClientCommand {
                 : "there is no %s; its import is refused from now on; %s")
             .formatted(version, ImageVersionTable.describeLatest(imageName)));
     return true;
-  }
-
-  private void adviseAfterWithdrawal(NameJson imageName, ImageJson image) {
-    int withdrawnVersion = image.version();
-    for (VersionJson other : imageName.versions()) {
-      int number = other.version();
-      if (other.state().is(VersionState.WITHDRAWN)
-          && number != withdrawnVersion
-          && image
-              .digest()
-              .filter(digest -> other.digest().equals(Optional.of(digest)))
-              .isPresent()) {
-        printNote(
-            "%s:%d has the same digest, and is withdrawn too".formatted(imageName.name(), number));
-      }
-      if (other.state().is(VersionState.SKIPPED)
-          && number > imageName.latest().orElse(0)
-          && number < withdrawnVersion) {
-        printNote(
-            "%s:%d is skipped, because it was not %s; to use it later: %s"
-                .formatted(
-                    imageName.name(),
-                    number,
-                    imageName.rule().flatMap(NameJson.Rule::pilots).isPresent()
-                        ? "approved or not complete"
-                        : "complete",
-                    hints().command("image release", imageName.name() + ":" + number)));
-      }
-    }
-    if (imageName.rule().isEmpty() && imageName.latest().isPresent()) {
-      List<String> missingRegions = new ArrayList<>(regions(imageName, withdrawnVersion));
-      missingRegions.removeAll(regions(imageName, imageName.latest().get()));
-      if (!missingRegions.isEmpty()) {
-        String regions = String.join(",", missingRegions);
-        printNote(
-            "the latest is not in %s; to copy it: %s"
-                .formatted(
-                    ShortList.of(missingRegions),
-                    hints().command("image copy", imageName.name(), "--to", regions)));
-      }
-    }
   }
 
   private static List<String> regions(NameJson imageName, int number) {

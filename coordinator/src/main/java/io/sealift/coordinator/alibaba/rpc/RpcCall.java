@@ -4,6 +4,7 @@ import io.sealift.coordinator.account.CallerIdentity;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.http.AuthenticatedRequest;
 import io.sealift.coordinator.http.CommandGateway;
+import io.sealift.coordinator.http.RequestedChange;
 import io.sealift.model.AccountId;
 import io.sealift.model.TraceParent;
 import java.time.Instant;
@@ -23,7 +24,8 @@ public record RpcCall(
     RpcParameters parameters,
     Instant now,
     String host,
-    CommandGateway commands)
+    CommandGateway commands,
+    RequestedChange change)
     implements AuthenticatedRequest {
   @Override
   public AccountId account() {

@@ -6,15 +6,19 @@ import io.sealift.coordinator.account.CallerIdentity;
 import io.sealift.coordinator.alibaba.rpc.ActionSpec.Access;
 import io.sealift.coordinator.alibaba.rpc.BodyLimits.RequestLimit;
 import io.sealift.coordinator.audit.RequestAuditRecorder;
+import io.sealift.coordinator.command.Conditions;
 import io.sealift.coordinator.http.HttpExchange;
 import io.sealift.coordinator.http.RequestHead;
 import io.sealift.coordinator.http.RequestHead.BodyFormat;
 import io.sealift.coordinator.http.RequestPipeline;
+import io.sealift.coordinator.http.RequestedChange;
 import io.sealift.coordinator.http.Response;
+import io.sealift.protocol.api.Consequence;
 import io.sealift.protocol.api.RefusalReason;
 import io.sealift.protocol.api.RefusedException;
 import io.vertx.core.Handler;
 import io.vertx.core.http.HttpServerRequest;
+import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.UUID;
@@ -114,11 +118,29 @@ public final class RpcServer implements Handler<HttpServerRequest> {
             parameters,
             pipeline.services().runtime().instant(),
             request.host(),
-            pipeline.services().commands());
+            pipeline.services().commands(),
+            new RequestedChange(Conditions.NONE));
     return pipeline
         .checkReplay(authentication, spec.replayEffect(parameters), audit)
         .thenComposeAsync(admitted -> spec.run(call), workers)
-        .thenApply(fields -> success(exchange, request, spec.name(), fields.node(), audit));
+        .thenApply(fields ->
+            success(exchange, request, spec.name(), withConsequences(fields, call).node(), audit));
+  }
+
+  /** Alibaba's clients ignore this field, which its own API does not have. */
+  private static ResponseFields withConsequences(ResponseFields fields, RpcCall call) {
+    List<Consequence> consequences = call.change().consequences().consequences();
+    return consequences.isEmpty()
+        ? fields
+        : fields.list(
+            "Consequences",
+            "Consequence",
+            consequences.stream()
+                .map(entry ->
+                    new ResponseFields()
+                        .put("Kind", entry.kind().text())
+                        .put("Subject", entry.subject())
+                        .put("Text", entry.text())));
   }
 
   private static Response success(

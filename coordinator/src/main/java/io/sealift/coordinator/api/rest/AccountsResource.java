@@ -15,6 +15,7 @@ import io.sealift.coordinator.http.Response;
 import io.sealift.coordinator.http.RestCall;
 import io.sealift.coordinator.http.RouteHandler;
 import io.sealift.coordinator.http.Routes;
+import io.sealift.coordinator.policy.Revisions;
 import io.sealift.coordinator.policy.account.AccountCommandValidator;
 import io.sealift.coordinator.query.ClusterStateReplica;
 import io.sealift.coordinator.query.DisabledAccessKeyReader;
@@ -63,11 +64,11 @@ public record AccountsResource(
   public void addTo(Routes routes) {
     routes
         .get(AccountApi.LIST_ACCOUNTS, this::listAccounts)
-        .post(AccountApi.CREATE_ACCOUNT, this::createAccount)
-        .post(AccountApi.CREATE_ACCESS_KEY, this::createAccessKey)
-        .post(AccountApi.ENABLE_ACCESS_KEY, changeAccessKey(KeyChange.ENABLE))
-        .post(AccountApi.DISABLE_ACCESS_KEY, this::disableAccessKey)
-        .delete(AccountApi.DELETE_ACCESS_KEY, changeAccessKey(KeyChange.DELETE));
+        .change(AccountApi.CREATE_ACCOUNT, this::createAccount)
+        .change(AccountApi.CREATE_ACCESS_KEY, this::createAccessKey)
+        .change(AccountApi.ENABLE_ACCESS_KEY, changeAccessKey(KeyChange.ENABLE))
+        .change(AccountApi.DISABLE_ACCESS_KEY, this::disableAccessKey)
+        .change(AccountApi.DELETE_ACCESS_KEY, changeAccessKey(KeyChange.DELETE));
   }
 
   private Response listAccounts(RestCall call) {
@@ -95,7 +96,8 @@ public record AccountsResource(
                     key.description(),
                     keyUses.lastUsedAt(state, key.id()),
                     key.kafka()))
-            .toList());
+            .toList(),
+        Optional.of(Revisions.ofAccount(account)));
   }
 
   /** Creates an account with its first access key. */
@@ -160,7 +162,7 @@ public record AccountsResource(
             expiresAt,
             body.description(),
             isProducer);
-    if (isProducer.isEmpty()) {
+    if (isProducer.isEmpty() || call.isDryRun()) {
       NewAccessKey newKey = newKeyResponse(call, account, generated.key(), Optional.empty());
       return commands.send(call, command, key -> Response.ok(newKey));
     }

@@ -3,6 +3,7 @@ package io.sealift.coordinator.api.rest;
 import io.sealift.coordinator.account.AccessKeyRestrictions;
 import io.sealift.coordinator.account.CallerIdentity;
 import io.sealift.coordinator.command.CatalogCommand.SnapshotRetention;
+import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.ImageVersionCommand;
 import io.sealift.coordinator.command.ImageVersionCommand.VersionAction;
 import io.sealift.coordinator.http.Response;
@@ -30,6 +31,7 @@ import io.sealift.coordinator.state.VersionId;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.coordinator.state.cluster.ImageVersions;
 import io.sealift.model.RegionId;
+import io.sealift.protocol.api.Consequence;
 import io.sealift.protocol.api.ImageJson;
 import io.sealift.protocol.api.NameJson;
 import io.sealift.protocol.api.RefusedException;
@@ -51,7 +53,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -65,15 +66,15 @@ public record ImageNamesResource(ImageNameReader nameReader) {
   public void addTo(Routes routes) {
     routes
         .get(VersionApi.LIST_NAMES, this::listNames, ImageNameQuery.class)
-        .post(VersionApi.REPLICATE_NAME, this::replicateName)
-        .post(VersionApi.STOP_REPLICATION, this::stopReplication)
-        .post(VersionApi.ROLLBACK_VERSION, changeVersion(VersionAction.ROLLBACK))
-        .post(VersionApi.WITHDRAW_VERSION, changeVersion(VersionAction.WITHDRAW))
-        .post(VersionApi.RELEASE_VERSION, changeVersion(VersionAction.RELEASE))
-        .post(VersionApi.PIN_VERSION, changeVersion(VersionAction.PIN))
-        .post(VersionApi.UNPIN_VERSION, changeVersion(VersionAction.UNPIN))
-        .post(VersionApi.SIGN_VERSION, this::signVersion)
-        .post(VersionApi.DELETE_VERSIONS, this::deleteVersions)
+        .change(VersionApi.REPLICATE_NAME, this::replicateName)
+        .change(VersionApi.STOP_REPLICATION, this::stopReplication)
+        .change(VersionApi.ROLLBACK_VERSION, changeVersion(VersionAction.ROLLBACK))
+        .change(VersionApi.WITHDRAW_VERSION, changeVersion(VersionAction.WITHDRAW))
+        .change(VersionApi.RELEASE_VERSION, changeVersion(VersionAction.RELEASE))
+        .change(VersionApi.PIN_VERSION, changeVersion(VersionAction.PIN))
+        .change(VersionApi.UNPIN_VERSION, changeVersion(VersionAction.UNPIN))
+        .change(VersionApi.SIGN_VERSION, this::signVersion)
+        .change(VersionApi.DELETE_VERSIONS, this::deleteVersions)
         .get(VersionApi.LOOK_UP_IMAGE, this::lookUpImage, ImageLookup.class);
   }
 
@@ -97,16 +98,20 @@ public record ImageNamesResource(ImageNameReader nameReader) {
     RuleChange body = call.body(RuleChange.class);
 
     auditVersions(call, body.name(), ImageNamesResource::newestVersion);
+    Command command = new ImageVersionCommand.Replicate(body);
     if (body.dryRun().orElse(false)) {
-      ReplicationPlan plan =
-          call.read(state ->
-              plan(
-                  call,
-                  state,
-                  new ReplicationRuleValidator(state, nameReader.policy(), call.account())
-                      .check(body),
-                  List.of()));
-      return CompletableFuture.completedFuture(Response.ok(plan));
+      return call.dryRun(command)
+          .thenApply(consequences -> {
+            ReplicationPlan plan =
+                call.read(state ->
+                    plan(
+                        call,
+                        state,
+                        new ReplicationRuleValidator(state, nameReader.policy(), call.account())
+                            .check(body),
+                        List.of()));
+            return Response.ok(plan);
+          });
     }
     List<Version> before =
         call.read(state ->
@@ -114,7 +119,7 @@ public record ImageNamesResource(ImageNameReader nameReader) {
                 .flatMap(reference -> reference.versions().newestFirst())
                 .toList());
     return call.send(
-        new ImageVersionCommand.Replicate(body),
+        command,
         name -> {
           ReplicationPlan plan =
               call.read(state ->
@@ -136,6 +141,7 @@ public record ImageNamesResource(ImageNameReader nameReader) {
   private ReplicationPlan plan(
       RestCall call, ClusterState state, ImageNameRecord nameRecord, List<Version> before) {
     ImageVersions versions = new ImageVersions(state, nameRecord.id());
+    List<String> held = call.change().consequences().subjects(Consequence.Kind.RELEASE_HELD);
     List<PlannedCopy> copies = new ArrayList<>();
     List<Integer> releases = new ArrayList<>();
     List<Integer> deletions = new ArrayList<>();
@@ -144,7 +150,10 @@ public record ImageNamesResource(ImageNameReader nameReader) {
         .rule()
         .ifPresent(rule -> {
           List<Version> releasable =
-              new ReleasableVersions(versions, rule).dueForRelease(call.now());
+              new ReleasableVersions(versions, rule)
+                  .dueForRelease(call.now()).stream()
+                      .filter(version -> !held.contains(version.id().toString()))
+                      .toList();
           releasable.forEach(version -> releases.add(version.number()));
           RetainedVersions retained =
               RetainedVersions.of(
@@ -189,10 +198,7 @@ public record ImageNamesResource(ImageNameReader nameReader) {
         regionDeletions);
   }
 
-  /**
-   * Removes the replication rule of a name. All images are kept, and versions that were waiting for
-   * their copies are released.
-   */
+  /** Removes the replication rule of a name. All images are kept, and no version is released. */
   private CompletionStage<Response> stopReplication(RestCall call) {
     String name = call.body(NameChoice.class).name();
     auditVersions(call, name, ImageNamesResource::newestVersion);

@@ -12,6 +12,7 @@ import io.sealift.coordinator.command.SnapshotRepairCommand;
 import io.sealift.coordinator.http.Response;
 import io.sealift.coordinator.http.RestCall;
 import io.sealift.coordinator.http.Routes;
+import io.sealift.coordinator.policy.Revisions;
 import io.sealift.coordinator.query.CatalogReader;
 import io.sealift.coordinator.query.ImageQuery;
 import io.sealift.coordinator.query.PageRequest;
@@ -46,12 +47,12 @@ public record ImagesResource(CatalogReader catalog) {
   public void addTo(Routes routes) {
     routes
         .get(ImageApi.LIST_IMAGES, this::listImages, ImageQuery.class)
-        .post(ImageApi.CREATE_IMAGE, this::createImage)
+        .change(ImageApi.CREATE_IMAGE, this::createImage)
         .get(ImageApi.GET_IMAGE, this::getImage)
-        .delete(ImageApi.DELETE_IMAGE, this::deleteImage, ImageDeletion.class)
-        .post(ImageApi.TAG_IMAGE, this::tagImage)
-        .post(ImageApi.VERIFY_IMAGE, this::verifyImage)
-        .post(ImageApi.REPAIR_IMAGE, this::repairImage);
+        .change(ImageApi.DELETE_IMAGE, this::deleteImage, ImageDeletion.class)
+        .change(ImageApi.TAG_IMAGE, this::tagImage)
+        .change(ImageApi.VERIFY_IMAGE, this::verifyImage)
+        .change(ImageApi.REPAIR_IMAGE, this::repairImage);
   }
 
   private Response listImages(RestCall call) {
@@ -82,7 +83,15 @@ public record ImagesResource(CatalogReader catalog) {
   private Response getImage(RestCall call) {
     ImageId id = call.id(ID, ImageId::new);
     Instant now = call.now();
-    return call.read(state -> catalog.image(state, call.account(), id, now))
+    return call.read(state ->
+            catalog
+                .image(state, call.account(), id, now)
+                .map(json ->
+                    json.withTagsRevision(
+                        state
+                            .image(id)
+                            .filter(image -> image.account().equals(call.account()))
+                            .map(Revisions::ofTags))))
         .map(Response::ok)
         .orElseThrow(() -> RefusedException.notFound(ID, "there is no " + id));
   }

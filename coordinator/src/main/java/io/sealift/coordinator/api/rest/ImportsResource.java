@@ -61,10 +61,10 @@ public record ImportsResource(TransferTicketIssuer ticketIssuer) {
 
   public void addTo(Routes routes) {
     routes
-        .post(TransferApi.CREATE_IMPORT, this::createImport)
+        .change(TransferApi.CREATE_IMPORT, this::createImport)
         .post(TransferApi.CHECK_IMPORT, this::checkImport)
         .post(TransferApi.UPLOAD_IMPORT, this::uploadImport)
-        .post(TransferApi.COMPLETE_IMPORT, MAX_COMPLETE_BODY_BYTES, this::completeImport)
+        .change(TransferApi.COMPLETE_IMPORT, MAX_COMPLETE_BODY_BYTES, this::completeImport)
         .refuse("/v1/uploads/*", NO_UPLOADS);
   }
 

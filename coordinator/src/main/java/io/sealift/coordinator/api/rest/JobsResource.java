@@ -34,6 +34,7 @@ import io.sealift.protocol.api.JobJson;
 import io.sealift.protocol.api.JobState;
 import io.sealift.protocol.api.RefusedException;
 import io.sealift.protocol.message.CopyRequest;
+import io.sealift.protocol.message.CopyTargetRequest;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -49,15 +50,15 @@ public record JobsResource(
   public void addTo(Routes routes) {
     routes
         .get(JobApi.LIST_JOBS, this::listJobs, JobQuery.class)
-        .post(JobApi.CREATE_JOB, this::createJob)
+        .change(JobApi.CREATE_JOB, this::createJob)
         .getAsync(JobApi.GET_JOB, this::getJob, JobWait.class)
         .get(JobApi.FOLLOW_JOB, this::followJob)
         .get(JobApi.SHOW_TIMELINE, this::showTimeline)
-        .post(JobApi.CANCEL_JOB, controlJob(Action.CANCEL))
-        .post(JobApi.PAUSE_JOB, controlJob(Action.PAUSE))
-        .post(JobApi.RESUME_JOB, controlJob(Action.RESUME))
-        .post(JobApi.RETRY_JOB, controlJob(Action.RETRY))
-        .post(JobApi.LIMIT_JOB, this::limitJob);
+        .change(JobApi.CANCEL_JOB, controlJob(Action.CANCEL))
+        .change(JobApi.PAUSE_JOB, controlJob(Action.PAUSE))
+        .change(JobApi.RESUME_JOB, controlJob(Action.RESUME))
+        .change(JobApi.RETRY_JOB, controlJob(Action.RETRY))
+        .change(JobApi.LIMIT_JOB, this::limitJob);
   }
 
   /**
@@ -109,13 +110,29 @@ public record JobsResource(
                         target.base().filter(base -> isInScope(state, call.identity(), base))))
                 .toList();
           });
-      return keyChecks
-          .checkKeys(call.account(), call.trace(), planned)
+      return listConsequences(call, request, planned)
+          .thenCompose(_ -> keyChecks.checkKeys(call.account(), call.trace(), planned))
           .thenApply(targets -> Response.ok(new PlannedJob(true, targets)));
     }
     return call.send(
         new Command.SubmitCopy(request),
         job -> Response.accepted(toAcceptedJson(call, new CopyJobId(job))));
+  }
+
+  /** Leaves out the refused targets, so that the dry run can report each target on its own. */
+  private static CompletionStage<?> listConsequences(
+      RestCall call, CopyRequest request, List<PlannedTarget> planned) {
+    List<String> possible =
+        planned.stream()
+            .filter(target -> target.problem().isEmpty())
+            .map(target -> target.region().value())
+            .toList();
+    List<CopyTargetRequest> targets =
+        request.targets().stream().filter(target -> possible.contains(target.region())).toList();
+    return targets.isEmpty()
+        ? CompletableFuture.completedFuture(null)
+        : call.dryRun(
+            new Command.SubmitCopy(request.withTargets(targets).withDryRun(Optional.empty())));
   }
 
   private AcceptedJob toAcceptedJson(RestCall call, CopyJobId id) {

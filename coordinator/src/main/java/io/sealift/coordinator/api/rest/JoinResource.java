@@ -78,7 +78,7 @@ public record JoinResource(
         .openPost(SiteApi.JOIN, this::join)
         .get(SiteApi.LIST_CERTIFICATES, this::listCertificates)
         .open(SiteApi.GET_AUTHORITY, this::getAuthority)
-        .post(SiteApi.CREATE_JOIN_TOKEN, MAX_TOKEN_BODY_BYTES, this::createJoinToken);
+        .change(SiteApi.CREATE_JOIN_TOKEN, MAX_TOKEN_BODY_BYTES, this::createJoinToken);
   }
 
   /**

@@ -39,16 +39,16 @@ public record KeysResource(CatalogReader catalog) {
   public void addTo(Routes routes) {
     routes
         .get(KeyApi.LIST_KEYS, this::listKeys, KeyQuery.class)
-        .post(KeyApi.CREATE_KEY, this::createKey)
+        .change(KeyApi.CREATE_KEY, this::createKey)
         .get(KeyApi.GET_KEY, this::getKey)
-        .post(KeyApi.ENABLE_KEY, changeKey(KeyAction.ENABLE))
-        .post(KeyApi.DISABLE_KEY, changeKey(KeyAction.DISABLE))
-        .post(KeyApi.SCHEDULE_KEY_DELETION, this::scheduleKeyDeletion)
-        .post(KeyApi.CANCEL_KEY_DELETION, changeKey(KeyAction.CANCEL_DELETION))
-        .post(KeyApi.ROTATE_KEY, changeKey(KeyAction.ROTATE))
-        .post(KeyApi.SET_KEY_ROTATION, this::setKeyRotation)
-        .post(KeyApi.NAME_KEY, this::nameKey)
-        .post(KeyApi.DESCRIBE_KEY, this::describeKey);
+        .change(KeyApi.ENABLE_KEY, changeKey(KeyAction.ENABLE))
+        .change(KeyApi.DISABLE_KEY, changeKey(KeyAction.DISABLE))
+        .change(KeyApi.SCHEDULE_KEY_DELETION, this::scheduleKeyDeletion)
+        .change(KeyApi.CANCEL_KEY_DELETION, changeKey(KeyAction.CANCEL_DELETION))
+        .change(KeyApi.ROTATE_KEY, changeKey(KeyAction.ROTATE))
+        .change(KeyApi.SET_KEY_ROTATION, this::setKeyRotation)
+        .change(KeyApi.NAME_KEY, this::nameKey)
+        .change(KeyApi.DESCRIBE_KEY, this::describeKey);
   }
 
   /**

@@ -34,7 +34,7 @@ public record OperationsResource(CatalogReader catalog, JobArchive archive) {
     routes
         .get(JobApi.LIST_OPERATIONS, this::listOperations, OperationQuery.class)
         .get(JobApi.GET_OPERATION, this::getOperation)
-        .post(JobApi.CANCEL_OPERATION, this::cancelOperation);
+        .change(JobApi.CANCEL_OPERATION, this::cancelOperation);
   }
 
   /** Returns the account's running operations, the newest first. */

@@ -27,8 +27,8 @@ public final class QuotasResource {
   public void addTo(Routes routes) {
     routes
         .get(AccountApi.LIST_USAGE, this::listUsage, UsageQuery.class)
-        .post(AccountApi.SET_QUOTA, this::setQuota)
-        .delete(AccountApi.REMOVE_QUOTA, this::removeQuota);
+        .change(AccountApi.SET_QUOTA, this::setQuota)
+        .change(AccountApi.REMOVE_QUOTA, this::removeQuota);
   }
 
   /** Returns stored bytes and quotas, for each account and region with data or a quota. */

@@ -28,12 +28,12 @@ public final class RecoveryResource {
   private static final int MAX_ADOPTED = 100;
 
   public void addTo(Routes routes) {
-    routes.post(RecoveryApi.REBUILD_REGION, this::rebuildRegion);
-    routes.post(RecoveryApi.ACCEPT_STORE, this::acceptStore);
+    routes.change(RecoveryApi.REBUILD_REGION, this::rebuildRegion);
+    routes.change(RecoveryApi.ACCEPT_STORE, this::acceptStore);
     routes
-        .post(RecoveryApi.ACCEPT_KEY_RING, this::acceptKeyRing)
+        .change(RecoveryApi.ACCEPT_KEY_RING, this::acceptKeyRing)
         .get(RecoveryApi.GET_RESTORE, this::getRestore)
-        .post(RecoveryApi.CONFIRM_RESTORE, this::confirmRestore);
+        .change(RecoveryApi.CONFIRM_RESTORE, this::confirmRestore);
   }
 
   /** Accepts the new store that the region's agents found in place of the lost one. */

@@ -26,11 +26,11 @@ public record RegionChangesResource(KafkaAccessProvisioner provisioner) {
 
   public void addTo(Routes routes) {
     routes
-        .post(RegionApi.ADD_REGION, this::addRegion)
-        .post(RegionApi.REPLACE_MACHINE, this::replaceMachine)
-        .post(RegionApi.CHANGE_REGIONS, this::changeRegions)
+        .change(RegionApi.ADD_REGION, this::addRegion)
+        .change(RegionApi.REPLACE_MACHINE, this::replaceMachine)
+        .change(RegionApi.CHANGE_REGIONS, this::changeRegions)
         .get(RegionApi.GET_REGION_REMOVAL, this::getRegionRemoval)
-        .delete(RegionApi.REMOVE_REGION, this::removeRegion, RemovalQuery.class);
+        .change(RegionApi.REMOVE_REGION, this::removeRegion, RemovalQuery.class);
   }
 
   /** Adds a region, with its Kafka topics and ACLs. Succeeds if the region already exists. */
@@ -39,8 +39,7 @@ public record RegionChangesResource(KafkaAccessProvisioner provisioner) {
     RegionId id = call.body(NewRegion.class).region();
     RegionSettingsValidator.requireUnreservedName(id);
     Region region = call.read(state -> Region.added(state, id, provisioner.lowestGeneration()));
-    return provisioner
-        .create(region)
+    return (call.isDryRun() ? CompletableFuture.completedFuture(null) : provisioner.create(region))
         .thenCompose(created ->
             call.send(
                 new RegionCommand.AddRegion(id, region.generation()),
@@ -100,7 +99,7 @@ public record RegionChangesResource(KafkaAccessProvisioner provisioner) {
     Region region = requireRegion(call);
     boolean force = call.query(RemovalQuery.class).force().orElse(false);
     CompletionStage<Region> removed =
-        region.isRemoved()
+        region.isRemoved() && !call.isDryRun()
             ? CompletableFuture.completedFuture(region)
             : call.send(
                 new RegionCommand.RemoveRegion(region.region().value(), force),

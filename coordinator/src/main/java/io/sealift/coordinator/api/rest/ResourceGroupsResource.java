@@ -24,8 +24,8 @@ public record ResourceGroupsResource(IdSource ids) {
   public void addTo(Routes routes) {
     routes
         .get(AccountApi.LIST_RESOURCE_GROUPS, this::listResourceGroups)
-        .post(AccountApi.CREATE_RESOURCE_GROUP, this::createResourceGroup)
-        .delete(AccountApi.DELETE_RESOURCE_GROUP, this::deleteResourceGroup);
+        .change(AccountApi.CREATE_RESOURCE_GROUP, this::createResourceGroup)
+        .change(AccountApi.DELETE_RESOURCE_GROUP, this::deleteResourceGroup);
   }
 
   private Response listResourceGroups(RestCall call) {

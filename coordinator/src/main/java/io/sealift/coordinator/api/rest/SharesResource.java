@@ -25,8 +25,8 @@ public final class SharesResource {
 
   public void addTo(Routes routes) {
     routes
-        .post(VersionApi.SHARE_IMAGE, this::shareImage)
-        .post(VersionApi.CHANGE_SHARES, this::changeShares)
+        .change(VersionApi.SHARE_IMAGE, this::shareImage)
+        .change(VersionApi.CHANGE_SHARES, this::changeShares)
         .postForViewersToo(VersionApi.DROP_SHARE, this::dropShare);
   }
 

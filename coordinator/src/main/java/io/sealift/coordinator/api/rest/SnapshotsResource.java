@@ -26,8 +26,8 @@ public record SnapshotsResource(CatalogReader catalog) {
     routes
         .get(ImageApi.LIST_SNAPSHOTS, this::listSnapshots, SnapshotQuery.class)
         .get(ImageApi.GET_SNAPSHOT, this::getSnapshot)
-        .delete(ImageApi.DELETE_SNAPSHOT, this::deleteSnapshot)
-        .post(ImageApi.RETAIN_SNAPSHOT, this::retainSnapshot);
+        .change(ImageApi.DELETE_SNAPSHOT, this::deleteSnapshot)
+        .change(ImageApi.RETAIN_SNAPSHOT, this::retainSnapshot);
   }
 
   /** Returns the account's snapshots. The newest is first. */

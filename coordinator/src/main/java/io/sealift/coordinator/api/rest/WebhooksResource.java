@@ -25,9 +25,9 @@ public record WebhooksResource(WebhookClient client) {
   public void addTo(Routes routes) {
     routes
         .get(AccountApi.LIST_WEBHOOKS, this::listWebhooks)
-        .post(AccountApi.ADD_WEBHOOK, this::addWebhook)
+        .change(AccountApi.ADD_WEBHOOK, this::addWebhook)
         .post(AccountApi.TEST_WEBHOOK, this::testWebhook)
-        .delete(AccountApi.REMOVE_WEBHOOK, this::removeWebhook);
+        .change(AccountApi.REMOVE_WEBHOOK, this::removeWebhook);
   }
 
   private Response listWebhooks(RestCall call) {

@@ -24,6 +24,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
@@ -293,6 +294,26 @@ public final class BatchChanges {
   /** Returns the entities that were written since the savepoint. */
   public Stream<Entity> written(Savepoint since) {
     return log.subList(since.log(), log.size()).stream().flatMap(change -> change.after().stream());
+  }
+
+  /** Returns both values of each entity that has changed since the savepoint. */
+  public Stream<Entity> touched(Savepoint since) {
+    return log.subList(since.log(), log.size()).stream()
+        .flatMap(change -> Stream.concat(change.before().stream(), change.after().stream()));
+  }
+
+  /**
+   * Reads the state as it was at the savepoint, with its indexes. The cost is that of undoing and
+   * repeating the changes since then. The reader must change nothing, and return no live view.
+   */
+  public <T> T readAt(Savepoint savepoint, Supplier<T> reader) {
+    List<Change> later = log.subList(savepoint.log(), log.size());
+    later.reversed().forEach(change -> state.apply(change.key(), change.before().orElse(null)));
+    try {
+      return reader.get();
+    } finally {
+      later.forEach(change -> state.apply(change.key(), change.after().orElse(null)));
+    }
   }
 
   /**

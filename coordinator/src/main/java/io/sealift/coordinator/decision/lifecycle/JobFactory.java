@@ -4,6 +4,7 @@ import io.sealift.coordinator.command.CatalogCommand;
 import io.sealift.coordinator.decision.batch.DecisionContext;
 import io.sealift.coordinator.policy.CopyPlan;
 import io.sealift.coordinator.policy.RequestFieldValidator;
+import io.sealift.coordinator.policy.RequestFingerprint;
 import io.sealift.coordinator.policy.copy.CopyRequestValidator;
 import io.sealift.coordinator.policy.routing.HubRouting;
 import io.sealift.coordinator.state.AcceptedRequest;

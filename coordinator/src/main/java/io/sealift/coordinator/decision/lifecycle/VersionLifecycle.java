@@ -256,12 +256,14 @@ public record VersionLifecycle(DecisionContext context) implements Decider {
     }
     ImageVersions versions = new ImageVersions(state(), version.id().nameId());
     boolean needsApproval =
-        newStatus == Status.READY && versions.rule().filter(ReplicationRule::manual).isPresent();
+        newStatus == Status.READY
+            && (version.isHeld() || versions.rule().filter(ReplicationRule::manual).isPresent());
     Version updated =
         version
             .withStatus(newStatus)
             .withReadyAt(needsApproval ? Optional.of(now()) : Optional.empty())
             .withPilotSince(Optional.empty())
+            .withHeld(version.held().filter(_ -> newStatus != Status.RELEASED))
             // No old entry of a view can call this release into question.
             .withRecovery(
                 version
@@ -286,6 +288,14 @@ public record VersionLifecycle(DecisionContext context) implements Decider {
     if (newStatus == Status.READY || isReleased || newStatus == Status.WITHDRAWN) {
       announce(updated);
     }
+  }
+
+  /** Makes a version wait for a user's release, unless it has ended or is withdrawn. */
+  public void hold(VersionId id) {
+    new ImageVersions(state(), id.nameId())
+        .find(id.number())
+        .filter(version -> !version.has(Status.WITHDRAWN) && !version.has(Status.RELEASED))
+        .ifPresent(version -> changes().putIfChanged(version.withHeld(Optional.of(true))));
   }
 
   /**

@@ -62,7 +62,11 @@ record PilotDecider(DecisionContext context, ImageVersions versions, Replication
   private Optional<Instant> testEnd() {
     return rule.releaseAfterSeconds()
         .flatMap(seconds ->
-            versions.ready().flatMap(Version::pilotSince).map(since -> since.plusSeconds(seconds)));
+            versions
+                .ready()
+                .filter(ready -> !ready.isHeld())
+                .flatMap(Version::pilotSince)
+                .map(since -> since.plusSeconds(seconds)));
   }
 
   /** Returns the delay until the test's result must be checked; empty if no test can release. */

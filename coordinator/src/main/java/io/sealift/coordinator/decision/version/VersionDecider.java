@@ -119,38 +119,26 @@ public record VersionDecider(
   }
 
   /**
-   * Removes the name's replication rule. Afterwards no version waits for other regions, but an
-   * unsigned version must still be released manually. Running copies go on as ordinary jobs.
+   * Removes the name's replication rule. Unreleased versions stay so, and running copies go on as
+   * ordinary jobs.
    */
   private String stopReplication(ImageVersions versions) {
     if (versions.rule().isEmpty()) {
       return versions.id().name();
     }
     releases(versions).syncSignatureStatus();
-    Optional<Version> untested =
-        versions
-            .newestFirst()
-            .takeWhile(version -> !versions.isReleased(version))
-            .filter(version -> version.status().isOpen() && versions.isFinished(version))
-            .findFirst();
-    if (untested
-        .filter(version -> !versions.pilots().isEmpty() || version.needsApproval())
-        .isPresent()) {
-      throw RefusedException.conflict(
-              "name",
-              "without the rule, all regions would use the unapproved " + untested.get().id())
-          .remedy("release it first, or run", "image rollback", untested.get().id());
+    if (!versions.pilots().isEmpty() && versions.ready().isPresent()) {
+      VersionId tested = versions.ready().get().id();
+      throw RefusedException.conflict("name", "the pilots use the unapproved " + tested)
+          .remedy("release it first, or run", "image rollback", tested);
     }
     changes().put(ImageNameRecord.of(state(), versions.id()).withRule(Optional.empty()));
-    for (Version version :
-        versions.newestFirst().sorted(Comparator.comparingInt(Version::number)).toList()) {
+    for (Version version : versions.newestFirst().toList()) {
       Version cleared = version.withExpiredAt(Map.of()).withCopies(List.of());
-      boolean isOpen = cleared.status().isOpen();
-      if (isOpen && versions.isFinished(cleared)) {
-        releases(versions).requireConfirmed();
-        versionLifecycle().changeStatus(cleared, Status.RELEASED);
-      } else if (isOpen || !cleared.equals(version)) {
-        changes().put(isOpen ? cleared.withStatus(Status.RELEASED) : cleared);
+      // A later rule must check again whether its regions have the version.
+      Version waiting = cleared.status().isOpen() ? cleared.withStatus(Status.WAITING) : cleared;
+      if (!waiting.equals(version)) {
+        changes().put(waiting);
       }
     }
     return versions.id().name();
@@ -220,7 +208,10 @@ public record VersionDecider(
       case ROLLBACK -> releases.rollBack(version, change.force());
       case WITHDRAW -> releases.withdraw(version, change.force());
       case RELEASE -> {
-        releases.release(version, change.force());
+        if (version.isHeld()) {
+          changes().put(version.withHeld(Optional.empty()));
+        }
+        releases.release(Version.of(state(), version.id()), change.force());
         // A manual release marks the version as trusted, even if the access key that imported it
         // was revoked.
         Version released = Version.of(state(), version.id());

@@ -188,6 +188,17 @@ public record VersionReleaseDecider(DecisionContext context, ImageVersions versi
     reinstate(Version.of(state(), version.id()), Status.RELEASED);
   }
 
+  /** Like {@link #release}, but gives no approval that the version still needs. */
+  public void undoWithdrawal(Version version) {
+    boolean needsApproval =
+        version.needsApproval() || versions.rule().filter(ReplicationRule::manual).isPresent();
+    if (needsApproval && versions.rule().isPresent() && version.number() > latestNumber()) {
+      endWithdrawal(version.number());
+    } else {
+      release(version, false);
+    }
+  }
+
   /**
    * Ends the withdrawal of a build for all versions that have it, including deleted ones. Under a
    * replication rule, these versions wait for their release like new versions.

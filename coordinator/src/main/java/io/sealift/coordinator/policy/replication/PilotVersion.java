@@ -41,7 +41,8 @@ public record PilotVersion(ImageVersions versions, ReplicationRule rule, Version
             .map(since -> ClockReading.timeOfDay(versions.state(), since))
             .orElse(now);
     return rule.releaseAfterSeconds()
-        .filter(_ -> !UnconfirmedImageName.isHeld(versions.state(), versions.id()))
+        .filter(
+            _ -> !version.isHeld() && !UnconfirmedImageName.isHeld(versions.state(), versions.id()))
         .map(start::plusSeconds);
   }
 

@@ -152,6 +152,13 @@ public record ImageVersions(ClusterState state, ImageNameId id, AccountId viewer
     return newestFirst().filter(this::isReleased).findFirst();
   }
 
+  /** Returns the versions above {@code latest} that may still be released, the newest first. */
+  public Stream<Version> unreleased() {
+    return newestFirst()
+        .takeWhile(version -> !isReleased(version))
+        .filter(version -> !version.has(Status.WITHDRAWN) && !version.has(Status.RELEASED));
+  }
+
   public List<RegionId> pilots() {
     return rule().map(ReplicationRule::pilotRegions).orElse(List.of());
   }

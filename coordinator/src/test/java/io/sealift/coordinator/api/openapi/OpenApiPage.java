@@ -13,14 +13,18 @@ import com.sun.source.util.TreeScanner;
 import io.sealift.coordinator.account.AccessKeyRestrictions;
 import io.sealift.protocol.api.AccountApi;
 import io.sealift.protocol.api.ApiRoute;
+import io.sealift.protocol.api.ConsequenceList;
+import io.sealift.protocol.api.ErrorJson;
 import io.sealift.runtime.json.StrictJson;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import javax.lang.model.element.Element;
@@ -163,6 +167,25 @@ public final class OpenApiPage {
     }
   }
 
+  /** The request's handler reads these parameters, and adds the list to the endpoint's answer. */
+  private void addConditions(ObjectNode operation) {
+    for (String name : List.of("DryRun", "Consequences", "IfMatch")) {
+      operation.withArray("/parameters").addObject().put("$ref", "#/components/parameters/" + name);
+    }
+    ObjectNode list = resolve(schemas.of(sources.type(ConsequenceList.class.getName()).asType()));
+    List<JsonNode> answers = new ArrayList<>(operation.path("responses").findValues("schema"));
+    answers.add(schemas.of(sources.type(ErrorJson.class.getName()).asType()));
+    ObjectNode fields = list.withObjectProperty("properties").deepCopy();
+    // Some of these schemas are also those of requests.
+    fields.forEach(field -> ((ObjectNode) field).put("readOnly", true));
+    answers.forEach(answer -> resolve(answer).withObjectProperty("properties").setAll(fields));
+  }
+
+  private ObjectNode resolve(JsonNode reference) {
+    String name = reference.path("$ref").asText();
+    return Objects.requireNonNull(schemas.named().get(name.substring(name.lastIndexOf('/') + 1)));
+  }
+
   /**
    * Adds an operation.
    *
@@ -190,6 +213,9 @@ public final class OpenApiPage {
     }
     scanner.scan(sources.trees().getPath(endpoint), operation);
     addAccount(declared, operation);
+    if (route.equals("change")) {
+      addConditions(operation);
+    }
     if (!method.equals("post")) {
       operation.remove("requestBody");
     }
@@ -206,6 +232,7 @@ public final class OpenApiPage {
 
   private static boolean isPossible(int status, String route, String method) {
     return switch (status) {
+      case 412 -> route.equals("change");
       case 411, 507 -> method.equals("post");
       case 500, 503 -> true;
       default -> !route.equals("open");

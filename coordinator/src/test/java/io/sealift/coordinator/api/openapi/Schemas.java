@@ -41,6 +41,7 @@ final class Schemas {
           Map.entry("AcceptedTarget", "SubmittedTarget"),
           Map.entry("PlannedTarget", "SubmittedTarget"),
           Map.entry("CopyJobId", "JobId"),
+          Map.entry("io.sealift.protocol.api.Consequence", "RequestConsequence"),
           Map.entry("CopyTargetRequest", "CopyTarget"),
           Map.entry("Disk", "ImportDisk"),
           Map.entry("Found", "Audit"),
@@ -128,7 +129,9 @@ final class Schemas {
 
   private String reference(TypeElement type) {
     String simple = type.getSimpleName().toString();
-    String name = NAMES.getOrDefault(simple, simple.replaceAll("Json$", ""));
+    String name =
+        NAMES.getOrDefault(
+            type.toString(), NAMES.getOrDefault(simple, simple.replaceAll("Json$", "")));
     if (records.add(type)) {
       ObjectNode other = named.get(name);
       if (other != null && !NAMES.containsKey(simple)) {

@@ -1,19 +1,20 @@
-package io.sealift.coordinator.decision.lifecycle;
+package io.sealift.coordinator.policy;
 
 import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import io.sealift.model.digest.Hashes;
 import io.sealift.runtime.json.StrictJson;
+import java.util.List;
 
-/** Hashes a request, to detect a request token that is reused with different parameters. */
-final class RequestFingerprint {
+/** Hashes a value, to detect a reused request token or a change that a sender has not seen. */
+public final class RequestFingerprint {
   private RequestFingerprint() {}
 
   /**
    * Returns the hexadecimal SHA-256 of the request's JSON, with map entries sorted by key. Fields
    * with a {@code @JsonView} are left out: they are only hints, and can differ between retries.
    */
-  static String of(Object request) {
+  public static String of(Object request) {
     try {
       byte[] json =
           StrictJson.mapper()
@@ -27,5 +28,10 @@ final class RequestFingerprint {
     } catch (JsonProcessingException e) {
       throw new IllegalStateException("cannot take the fingerprint of a request", e);
     }
+  }
+
+  /** Returns 64 bits of the hash, which tell the states of one object apart. */
+  public static String shortOf(Object... parts) {
+    return of(List.of(parts)).substring(0, 16);
   }
 }

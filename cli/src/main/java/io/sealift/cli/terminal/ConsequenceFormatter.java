@@ -1,0 +1,25 @@
+package io.sealift.cli.terminal;
+
+import java.util.LinkedHashMap;
+import io.sealift.model.ShortList;
+import java.util.stream.Collectors;
+import io.sealift.protocol.api.Consequence;
+import java.util.List;
+/** Formats the coordinator's list of consequences, which the command line never computes itself. */
+public final class ConsequenceFormatter {
+  private ConsequenceFormatter() {}
+
+  /** Returns a line for each consequence, but only the first few of each kind. */
+  public static List<String> lines(List<Consequence> consequences, CommandHintFormatter hints) {
+    return consequences.stream()
+        .collect(
+            Collectors.groupingBy(
+                entry -> entry.kind().text(),
+                LinkedHashMap::new,
+                Collectors.mapping(entry -> hints.appendRemedy(entry.text(), entry.remedy()), Collectors.toList())))
+        .values()
+        .stream()
+        .flatMap(lines -> ShortList.lines(lines).stream())
+        .toList();
+  }
+}

@@ -1,0 +1,103 @@
+package io.sealift.coordinator.decision.consequence;
+
+import io.sealift.coordinator.policy.KeyDisplayNames;
+import io.sealift.coordinator.policy.retention.KeyDependents;
+import io.sealift.coordinator.state.Hold;
+import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.Operation;
+import io.sealift.coordinator.state.cluster.ClusterState;
+import io.sealift.model.ShortList;
+import io.sealift.protocol.api.Consequence;
+import io.sealift.protocol.api.Consequence.Kind;
+import io.sealift.protocol.message.KeyDescription;
+import io.sealift.protocol.message.KeyState;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * Predicts what a change of a key's state does. The state cannot show it yet, because only the
+ * key's region can make the change.
+ */
+record KeyConsequences(ClusterState state, KeyDescription key, Instant now) {
+  List<Consequence> of(Operation.KeyChange change) {
+    boolean isEnabled = key.state() == KeyState.ENABLED;
+    return switch (change.action()) {
+      case DISABLE -> isEnabled ? List.of(unusable()) : List.of();
+      case ENABLE -> isEnabled ? List.of() : List.of(usable());
+      case SCHEDULE_DELETION ->
+          isEnabled ? List.of(deleted(change), unusable()) : List.of(deleted(change));
+      case CANCEL_DELETION ->
+          key.state() == KeyState.PENDING_DELETION
+                  && (change.enable().orElse(false)
+                      || key.stateWithoutDeletion() == KeyState.ENABLED)
+              ? List.of(usable())
+              : List.of();
+      default -> List.of();
+    };
+  }
+
+  private KeyDependents dependents() {
+    return new KeyDependents(state, key.keyId());
+  }
+
+  private String name() {
+    return "key %s in %s".formatted(KeyDisplayNames.nameOf(state, key.keyId()), key.region());
+  }
+
+  private Consequence usable() {
+    List<String> data = data(dependents().images());
+    return Consequence.of(
+        Kind.KEY_USABLE,
+        key.keyId(),
+        name() + " works again" + (data.isEmpty() ? "" : ", and opens " + ShortList.of(data)));
+  }
+
+  private Consequence unusable() {
+    List<String> data = data(dependents().images());
+    return Consequence.of(
+        Kind.KEY_UNUSABLE,
+        key.keyId(),
+        "%s stops working%s; %s"
+            .formatted(
+                name(),
+                data.isEmpty() ? "" : ", so nobody can read " + ShortList.of(data) + " there",
+                vmDisks("do not start")));
+  }
+
+  private Consequence deleted(Operation.KeyChange change) {
+    Instant at =
+        key.deletionAt().orElse(now.plus(Duration.ofDays(change.deletionDays().orElseThrow())));
+    List<String> lost = data(dependents().onlyCopies());
+    return Consequence.of(
+        Kind.KEY_GOES,
+        key.keyId(),
+        "%s is deleted on %s%s; %s"
+            .formatted(
+                name(),
+                LocalDate.ofInstant(at, ZoneOffset.UTC),
+                lost.isEmpty() ? "" : ", which destroys the only copy of " + ShortList.of(lost),
+                vmDisks("never open again")));
+  }
+
+  private List<String> data(List<Image> images) {
+    return Stream.concat(
+            images.stream().map(image -> image.version().toString()),
+            dependents().snapshotsWithoutImage().stream()
+                .map(disk -> "snapshot " + disk.snapshotId())
+                .sorted())
+        .toList();
+  }
+
+  private String vmDisks(String effect) {
+    List<String> known = dependents().vmDisks().stream().map(Hold::location).toList();
+    return known.isEmpty()
+        ? "any VM disks under this key %s: Sealift knows of none, but there may be some"
+            .formatted(effect)
+        : "VM disks under this key %s: Sealift knows of %s, and there may be others"
+            .formatted(effect, ShortList.of(known));
+  }
+}

@@ -1,0 +1,298 @@
+package io.sealift.coordinator.decision.consequence;
+
+import io.sealift.coordinator.decision.consequence.NameOutlook.VersionFacts;
+import io.sealift.coordinator.state.ReplicationRule;
+import io.sealift.coordinator.state.Version;
+import io.sealift.coordinator.state.Version.Status;
+import io.sealift.coordinator.state.cluster.ImageVersions;
+import io.sealift.model.RegionId;
+import io.sealift.model.ShortList;
+import io.sealift.protocol.api.Consequence;
+import io.sealift.protocol.api.Consequence.Kind;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Compares one name before and after a request.
+ *
+ * @param versions reads the state after the request
+ * @param prefix the owner and a slash if the name is of another account than the caller's
+ */
+record NameConsequences(
+    ImageVersions versions, String prefix, NameOutlook before, NameOutlook after) {
+
+  List<Consequence> list() {
+    List<Consequence> list = new ArrayList<>();
+    latestChange().ifPresent(list::add);
+    list.addAll(pilotChanges());
+    for (VersionFacts old : before.versions().values()) {
+      list.addAll(losses(old, Optional.ofNullable(after.versions().get(old.number()))));
+    }
+    for (VersionFacts facts : after.versions().values()) {
+      Optional<VersionFacts> old = Optional.ofNullable(before.versions().get(facts.number()));
+      if (facts.isComing()
+          && old.filter(VersionFacts::isComing).isEmpty()
+          && facts.number() > after.latestNumber()) {
+        list.addAll(arrival(facts.version()));
+      }
+      old.flatMap(earlier -> statusChange(earlier.version(), facts.version())).ifPresent(list::add);
+    }
+    after.expired().forEach((number, regions) -> expiry(number, regions).ifPresent(list::add));
+    if (before.rule().isPresent() && after.rule().isEmpty() && !after.hasVersions()) {
+      list.add(
+          Consequence.of(
+              Kind.RULE_ENDS, name(), "the replication rule of %s ends".formatted(name())));
+    }
+    return list;
+  }
+
+  private String name() {
+    return prefix + versions.id().name();
+  }
+
+  private String version(int number) {
+    return name() + ":" + number;
+  }
+
+  /** The first version of a name replaces nothing, so it is no more than the request's purpose. */
+  private Optional<Consequence> latestChange() {
+    if (before.latestNumber() == after.latestNumber() || !before.hasVersions()) {
+      return Optional.empty();
+    }
+    if (after.latest().isEmpty()) {
+      return Optional.of(
+          Consequence.of(
+              Kind.LATEST_CHANGES,
+              name(),
+              "%s has no latest version, so hosts stop offering it".formatted(name())));
+    }
+    VersionFacts latest = after.latest().get();
+    List<RegionId> lacking =
+        Stream.concat(
+                before.latest().stream().flatMap(old -> old.stored().stream()),
+                after.rule().stream()
+                    .flatMap(rule -> rule.required(versions.state().regions()).stream()))
+            .filter(region ->
+                versions.state().regions().contains(region) && !latest.usable().contains(region))
+            .distinct()
+            .sorted()
+            .toList();
+    Consequence change =
+        Consequence.of(
+            Kind.LATEST_CHANGES,
+            name(),
+            becomesLatest(latest.version(), "")
+                + (lacking.isEmpty() ? "" : "; it is not in " + ShortList.of(lacking)));
+    return Optional.of(
+        lacking.isEmpty() || after.rule().isPresent()
+            ? change
+            : change.remedy(
+                "to copy it",
+                "image copy",
+                name(),
+                "--to",
+                lacking.stream().map(RegionId::value).collect(Collectors.joining(","))));
+  }
+
+  private String becomesLatest(Version version, String when) {
+    boolean isNew =
+        after.versions().containsKey(version.number())
+            && !before.versions().containsKey(version.number());
+    Optional<Version> equal =
+        isNew
+            ? versions.withSameBuild(version).reversed().stream()
+                .filter(other -> other.number() < version.number() && versions.isFinished(other))
+                .findFirst()
+            : Optional.empty();
+    return version(version.number())
+        + " becomes the latest version"
+        + before.latest().map(old -> " in place of " + version(old.number())).orElse("")
+        + when
+        + equal.map(other -> "; it equals " + version(other.number())).orElse("");
+  }
+
+  private List<Consequence> pilotChanges() {
+    Map<Integer, List<RegionId>> regionsByVersion = new TreeMap<>();
+    for (RegionId region : versions.state().regions()) {
+      boolean isTesting =
+          before.offeredIn(region) != before.latestNumber()
+              || after.offeredIn(region) != after.latestNumber();
+      if (isTesting && before.offeredIn(region) != after.offeredIn(region)) {
+        regionsByVersion
+            .computeIfAbsent(after.offeredIn(region), _ -> new ArrayList<>())
+            .add(region);
+      }
+    }
+    return regionsByVersion.entrySet().stream()
+        .map(entry ->
+            Consequence.of(
+                Kind.PILOT_VERSION_CHANGES,
+                name(),
+                "hosts in %s %s"
+                    .formatted(
+                        ShortList.of(entry.getValue()),
+                        entry.getKey() == 0
+                            ? "stop offering " + name()
+                            : "change to " + version(entry.getKey()))))
+        .toList();
+  }
+
+  private List<Consequence> losses(VersionFacts old, Optional<VersionFacts> remaining) {
+    String version = version(old.number());
+    List<RegionId> stored = remaining.map(VersionFacts::stored).orElse(List.of());
+    List<RegionId> emptied =
+        old.stored().stream().filter(region -> !stored.contains(region)).toList();
+    if (emptied.isEmpty()) {
+      return List.of();
+    }
+    if (stored.isEmpty()
+        || (!old.usable().isEmpty() && remaining.orElseThrow().usable().isEmpty())) {
+      return List.of(
+          Consequence.of(
+              Kind.LAST_COPY_GOES,
+              version,
+              "%s loses its last %s, in %s"
+                  .formatted(
+                      version,
+                      (stored.isEmpty() ? "" : "usable ")
+                          + (emptied.size() == 1 ? "copy" : "copies"),
+                      ShortList.of(emptied))));
+    }
+    return emptied.stream()
+        .filter(region ->
+            old.version().pinned()
+                || before.offeredIn(region) == old.number()
+                || wasUsedIn(region, old))
+        .map(region ->
+            Consequence.of(
+                Kind.COPY_GOES,
+                version,
+                "%s loses its copy of %s%s, which stays in %s%s"
+                    .formatted(
+                        region,
+                        old.version().pinned() ? "the pinned " : "",
+                        version,
+                        ShortList.of(stored),
+                        wasUsedIn(region, old) ? "; hosts there " + fallback(region) : "")))
+        .toList();
+  }
+
+  private boolean wasUsedIn(RegionId region, VersionFacts old) {
+    return versions.state().regions().contains(region)
+        && versions.isOfferedIn(old.version(), region)
+        && versions
+            .latestIn(region)
+            .filter(image -> image.version().number() >= old.number())
+            .isEmpty();
+  }
+
+  private String fallback(RegionId region) {
+    return versions
+        .latestIn(region)
+        .map(image -> "go back to " + version(image.version().number()))
+        .orElse("get no version of " + name());
+  }
+
+  /** Lists what follows from a version that the request puts on its way to a release. */
+  private List<Consequence> arrival(Version version) {
+    List<Consequence> list = new ArrayList<>();
+    boolean isUnsigned = versions.lacksSignature(version);
+    if (before.hasVersions()) {
+      String when;
+      if (isUnsigned) {
+        when = " once it is signed";
+      } else if (version.needsApproval()
+          || after.rule().filter(ReplicationRule::manual).isPresent()) {
+        when = " once it is approved";
+      } else {
+        when =
+            after.rule().isPresent()
+                ? " once the regions of its rule have it"
+                : " once it is complete";
+      }
+      list.add(Consequence.of(Kind.LATEST_CHANGES, name(), becomesLatest(version, when)));
+    }
+    List<RegionId> further =
+        after.rule().stream()
+            .flatMap(rule -> rule.regions(versions.state().regions()).stream())
+            .filter(region -> versions.in(version.id(), region).isEmpty())
+            .toList();
+    if (!further.isEmpty()) {
+      list.add(
+          Consequence.of(
+              Kind.COPIES_START,
+              version(version.number()),
+              "the rule of %s copies %s to %s%s"
+                  .formatted(
+                      name(),
+                      version(version.number()),
+                      ShortList.of(further),
+                      isUnsigned ? " once it is signed" : "")));
+    }
+    return list;
+  }
+
+  private Optional<Consequence> statusChange(Version old, Version version) {
+    String subject = version(version.number());
+    if (version.isHeld() && !old.isHeld() && version.status().isOpen()) {
+      return Optional.of(
+          Consequence.of(Kind.RELEASE_HELD, subject, subject + " stays unreleased")
+              .remedy("to release it", "image release", subject));
+    }
+    if (version.has(Status.SKIPPED) && old.has(Status.RELEASED)) {
+      return Optional.of(
+          Consequence.of(
+                  Kind.VERSION_SET_ASIDE,
+                  subject,
+                  subject + " is skipped, because it is not complete")
+              .remedy("to use it later", "image release", subject));
+    }
+    List<String> others =
+        isNewlyWithdrawn(version.number())
+            ? after.versions().keySet().stream()
+                .filter(number -> number < version.number() && isNewlyWithdrawn(number))
+                .map(this::version)
+                .toList()
+            : List.of();
+    return others.stream()
+        .findFirst()
+        .map(other ->
+            Consequence.of(
+                Kind.VERSION_SET_ASIDE,
+                subject,
+                "%s and %s are the same build, so both are withdrawn".formatted(other, subject)));
+  }
+
+  private boolean isNewlyWithdrawn(int number) {
+    Predicate<NameOutlook> isWithdrawn =
+        outlook ->
+            Optional.ofNullable(outlook.versions().get(number))
+                .filter(facts -> facts.version().has(Status.WITHDRAWN))
+                .isPresent();
+    return isWithdrawn.test(after) && !isWithdrawn.test(before);
+  }
+
+  /** A shorter grace period also counts, because it brings a deletion forward. */
+  private Optional<Consequence> expiry(int number, List<RegionId> regions) {
+    long grace = after.rule().orElseThrow().graceSeconds();
+    if (before.expired().getOrDefault(number, List.of()).containsAll(regions)
+        && before.rule().orElseThrow().graceSeconds() <= grace) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        Consequence.of(
+            Kind.VERSION_EXPIRES,
+            version(number),
+            "the rule deletes %s in %s%s"
+                .formatted(
+                    version(number),
+                    ShortList.of(regions),
+                    grace == 0 ? "" : " after its grace period")));
+  }
+}

@@ -1,0 +1,209 @@
+package io.sealift.coordinator.decision.consequence;
+
+import static io.sealift.coordinator.decision.FakeRegions.ACME;
+import static io.sealift.coordinator.decision.FakeRegions.NORTH;
+import static io.sealift.coordinator.decision.FakeRegions.SOUTH;
+import static io.sealift.coordinator.decision.FakeRegions.WEST;
+import static java.util.Optional.empty;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.sealift.coordinator.command.CatalogCommand;
+import io.sealift.coordinator.command.Command;
+import io.sealift.coordinator.command.ImageVersionCommand;
+import io.sealift.coordinator.command.ImageVersionCommand.VersionAction;
+import io.sealift.coordinator.command.RegionCommand;
+import io.sealift.coordinator.decision.TestName;
+import io.sealift.coordinator.decision.TestRule;
+import io.sealift.coordinator.state.CommandOutcome;
+import io.sealift.coordinator.state.TargetCopy;
+import io.sealift.model.RegionId;
+import io.sealift.protocol.api.Consequence;
+import io.sealift.protocol.api.HostReportApi;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/** No request releases an unapproved or incomplete version in passing. */
+class ReleaseGuardTest {
+  private static final Command STOP = new ImageVersionCommand.StopReplication("web");
+
+  private final TestName web = new TestName().checked();
+
+  private void secondVersionUnder(TestRule rule) {
+    web.imported();
+    web.set(rule);
+    web.imported();
+    assertThat(web.latest()).isEqualTo(1);
+  }
+
+  private void secondVersionWaitsForTheWest() {
+    web.imported();
+    web.set(TestRule.to(SOUTH, WEST).waitForever());
+    web.stop(WEST);
+    web.imported();
+    assertThat(web.latest()).isEqualTo(1);
+  }
+
+  private void assertHeldBy(Command command) {
+    CommandOutcome outcome = web.cluster.command(ACME, command);
+
+    assertThat(outcome.refusal()).isEmpty();
+    assertThat(outcome.consequences().orElseThrow().subjects(Consequence.Kind.RELEASE_HELD))
+        .containsExactly("web:2");
+    assertOnlyAUserReleases();
+  }
+
+  private void assertOnlyAUserReleases() {
+    web.pass(Duration.ofMinutes(20));
+    assertThat(web.latest()).isEqualTo(1);
+    web.run(VersionAction.RELEASE, "web:2");
+    assertThat(web.latest()).isEqualTo(2);
+  }
+
+  private void report(RegionId region, Optional<String> error) {
+    web.run(
+        new ImageVersionCommand.ReportHost(
+            new HostReportApi.HostReport(
+                "acme/web", region, "pve", "web-run", true, Optional.of(2), error, empty())));
+  }
+
+  @Test
+  void stoppingAManualRuleLeavesTheUnapprovedVersionWaiting() {
+    secondVersionUnder(TestRule.to(SOUTH).manual());
+
+    assertHeldBy(STOP);
+  }
+
+  @Test
+  void stoppingARuleLeavesTheIncompleteVersionWaiting() {
+    secondVersionWaitsForTheWest();
+
+    assertHeldBy(STOP);
+  }
+
+  @Test
+  void stoppingARuleDuringAnImportLeavesThatVersionWaiting() {
+    web.imported();
+    web.set(TestRule.to(SOUTH).manual());
+    TargetCopy upload = web.uploaded(ACME, web.request("web", empty(), empty(), empty()));
+
+    web.run(STOP);
+    web.completed(upload);
+
+    assertOnlyAUserReleases();
+  }
+
+  @Test
+  void anAutomaticRuleAfterAStoppedOneDoesNotReleaseWhatWaited() {
+    secondVersionUnder(TestRule.to(SOUTH).manual());
+
+    web.run(STOP);
+    web.set(TestRule.to(SOUTH));
+
+    assertOnlyAUserReleases();
+  }
+
+  @Test
+  void makingARuleAutomaticReleasesOnlyLaterVersions() {
+    secondVersionUnder(TestRule.to(SOUTH).manual());
+
+    web.set(new TestRule("web").automatic());
+    assertThat(web.latest()).isEqualTo(1);
+    web.imported();
+
+    assertThat(web.latest()).isEqualTo(3);
+  }
+
+  @Test
+  void aVersionThatThePilotsHaveSkippedIsNotReleasedOnceItsSuccessorIsGone() {
+    secondVersionUnder(TestRule.to(SOUTH, WEST).pilots(SOUTH));
+    web.imported();
+
+    web.set(new TestRule("web").pilots().automatic());
+    web.run(TestName.delete("web:3", empty(), false));
+
+    assertOnlyAUserReleases();
+  }
+
+  @Test
+  void leavingApprovalsToThePilotsHostsDoesNotApproveTheVersionThatWaited() {
+    secondVersionUnder(TestRule.to(SOUTH, WEST).pilots(SOUTH));
+    report(SOUTH, empty());
+
+    assertHeldBy(new TestRule("web").releaseAfter(Duration.ofMinutes(1)).command());
+  }
+
+  @Test
+  void removingThePilotAtWhichAVersionFailsDoesNotApproveIt() {
+    secondVersionUnder(
+        TestRule.to(SOUTH, WEST).pilots(SOUTH, WEST).releaseAfter(Duration.ofMinutes(5)));
+    report(SOUTH, empty());
+    report(WEST, Optional.of("does not boot"));
+
+    assertHeldBy(new TestRule("web").pilots(SOUTH).command());
+  }
+
+  @Test
+  void takingTheLackingRegionOutOfTheRuleDoesNotReleaseTheVersion() {
+    secondVersionWaitsForTheWest();
+
+    assertHeldBy(new TestRule("web").remove(WEST).command());
+  }
+
+  @Test
+  void removingTheLackingRegionFromTheClusterDoesNotReleaseTheVersion() {
+    secondVersionWaitsForTheWest();
+
+    web.administer(new RegionCommand.RemoveRegion(WEST.value(), false));
+
+    assertOnlyAUserReleases();
+  }
+
+  @Test
+  void makingTheLackingRegionOptionalAsksForTheReleaseAndSaysSo() {
+    secondVersionWaitsForTheWest();
+
+    CommandOutcome outcome =
+        web.cluster.command(ACME, new TestRule("web").optional(WEST).command());
+    web.work();
+
+    assertThat(outcome.consequences().orElseThrow().consequences().getFirst().text())
+        .startsWith("web:2 becomes the latest version in place of web:1");
+    assertThat(web.latest()).isEqualTo(2);
+  }
+
+  @Test
+  void aChangeThatReleasesNothingHoldsNothing() {
+    secondVersionWaitsForTheWest();
+
+    web.set(new TestRule("web").keep(5));
+    web.recover(WEST);
+
+    assertThat(web.latest()).isEqualTo(2);
+  }
+
+  @Test
+  void makingADeprecatedImageAvailableOverEcsIsNoApproval() {
+    secondVersionUnder(TestRule.to(SOUTH).manual());
+    String id = web.image(2, NORTH).imageId().value();
+
+    for (String status : List.of("Deprecated", "Available")) {
+      web.run(
+          new CatalogCommand.ModifyImage(
+              new CatalogCommand.ImageChange(
+                  NORTH.value(),
+                  id,
+                  empty(),
+                  empty(),
+                  Optional.of(status),
+                  empty(),
+                  empty(),
+                  empty(),
+                  empty(),
+                  empty())));
+    }
+
+    assertOnlyAUserReleases();
+  }
+}
