@@ -115,6 +115,26 @@ class OperatorsConsoleIT {
   }
 
   @Test
+  void theOverviewNamesAComingLossAndACancelledDeletionLeavesADisabledKeyDisabled()
+      throws Exception {
+    String keyId = client.createKey(NORTH);
+    client.importImage(NORTH, "doomed", disk, "--key", keyId);
+    client.awaitOperation(client.post("/v1/keys/" + keyId + "/disable", ClusterClient.object()));
+    client.awaitOperation(
+        client.post(
+            "/v1/keys/" + keyId + "/schedule-deletion", ClusterClient.object().put("days", 7)));
+    ConsoleUser user = administrator("#/");
+
+    var problem = user.page().locator(".statement a").getByText("doomed:1 is due to be lost on");
+    assertThat(problem).isVisible();
+    user.examine("coming-loss");
+    problem.click();
+    user.act(user.row(keyId), "Cancel deletion");
+
+    assertThat(user.row(keyId)).containsText("Disabled");
+  }
+
+  @Test
   void aKeyIsNotDeletedBeforeItIsKnownWhatHangsOnIt() throws Exception {
     String keyId = client.createKey(NORTH);
     ConsoleUser user = administrator("#/keys");
