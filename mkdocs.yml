@@ -88,7 +88,6 @@ nav:
       - docs/reference/sites.md
       - docs/reference/deployment.md
       - docs/reference/formats.md
-      - docs/reference/templates.md
       - docs/reference/container-images.md
       - docs/reference/threat-model.md
       - docs/reference/transfer.md
@@ -102,5 +101,6 @@ nav:
       - docs/contributing/documentation.md
       - docs/contributing/releasing.md
       - docs/dev/restore.md
+      - docs/dev/templates.md
       - docs/decisions/README.md
   - CHANGELOG.md

@@ -315,11 +315,20 @@ record DirectoryPlatform(ImageFollowConfig config) implements VmTemplatePlatform
     // The current name of another version is left only if it has another extension.
     for (StoredVersion version : versions()) {
       if (!version.id().equals(target.id())) {
-        Map<Path, Path> currentName = links(version, true);
-        currentName.keySet().removeAll(links(version, false).keySet());
-        unlink(currentName);
+        unlinkCurrentName(version);
       }
     }
+  }
+
+  @Override
+  public void removeName(Template current) throws IOException {
+    unlinkCurrentName(find(current));
+  }
+
+  private void unlinkCurrentName(StoredVersion version) throws IOException {
+    Map<Path, Path> currentName = links(version, true);
+    currentName.keySet().removeAll(links(version, false).keySet());
+    unlink(currentName);
   }
 
   private static void unlink(Map<Path, Path> links) throws IOException {

@@ -49,6 +49,10 @@ record GlancePlatform(ImageFollowConfig config, HostCommandRunner runner, UserMe
       return tags.stream().filter(tag -> TemplateOwnershipTag.parse(tag, id).isEmpty()).toList();
     }
 
+    InheritedSettings inheritedSettings() {
+      return new InheritedSettings(userTags(), Optional.of(visibility));
+    }
+
     Optional<TemplateOwnershipTag> ownershipTag() {
       boolean isMislabelled =
           tags.stream().noneMatch(tag -> tag.endsWith(FORMAT_MARK))
@@ -167,19 +171,49 @@ record GlancePlatform(ImageFollowConfig config, HostCommandRunner runner, UserMe
       throws IOException, InterruptedException {
     List<GlanceImage> images = listImages();
     GlanceImage targetImage = findImage(images, target);
+    Optional<InheritedSettings> waiting = InheritedSettings.read(runner.directory());
+    if (waiting.isPresent()) {
+      inherit(waiting.get(), targetImage, target);
+    }
     for (Template other : others) {
-      GlanceImage oldImage = findImage(images, other);
-      List<String> tags = oldImage.userTags().stream().map(tag -> "--tag=" + tag).toList();
-      List<String> targetOptions = new ArrayList<>(tags);
-      if (!oldImage.visibility().equals(targetImage.visibility())
-          && !config.settings().containsKey("visibility")) {
-        targetOptions.add("--" + oldImage.visibility());
-      }
-      updateImage("set", targetOptions, target);
-      updateImage("unset", tags, other);
-      updateImage("set", List.of("--name=" + other.tag().numberedName()), other);
+      InheritedSettings settings = findImage(images, other).inheritedSettings();
+      inherit(settings, targetImage, target);
+      giveNumberedName(other, settings);
     }
     updateImage("set", List.of("--name=" + config.name()), target);
+    InheritedSettings.delete(runner.directory());
+  }
+
+  @Override
+  public void removeName(Template current) throws IOException, InterruptedException {
+    InheritedSettings settings = findImage(listImages(), current).inheritedSettings();
+    // An interrupted pass may have saved the tags, and removed them from the image.
+    if (InheritedSettings.read(runner.directory()).isEmpty()) {
+      settings.save(runner.directory(), messages);
+    }
+    giveNumberedName(current, settings);
+  }
+
+  private void inherit(InheritedSettings settings, GlanceImage targetImage, Template target)
+      throws IOException, InterruptedException {
+    List<String> options = new ArrayList<>(tagOptions(settings));
+    settings
+        .access()
+        .filter(visibility ->
+            !visibility.equals(targetImage.visibility())
+                && !config.settings().containsKey("visibility"))
+        .ifPresent(visibility -> options.add("--" + visibility));
+    updateImage("set", options, target);
+  }
+
+  private void giveNumberedName(Template template, InheritedSettings settings)
+      throws IOException, InterruptedException {
+    updateImage("unset", tagOptions(settings), template);
+    updateImage("set", List.of("--name=" + template.tag().numberedName()), template);
+  }
+
+  private static List<String> tagOptions(InheritedSettings settings) {
+    return settings.labels().stream().map(tag -> "--tag=" + tag).toList();
   }
 
   private void updateImage(String verb, List<String> options, Template template)

@@ -67,6 +67,16 @@ record HookScriptPlatform(ImageFollowConfig config, HostCommandRunner runner)
     // Nothing to do: only one version is recorded, and it always counts as current.
   }
 
+  /**
+   * Fails, so that the head office keeps naming this host until the program has another version.
+   */
+  @Override
+  public void removeName(Template current) throws IOException {
+    throw new IOException(
+        "%s is withdrawn or deleted, but Sealift cannot take it back from %s; release another version, or delete the program's copy and end this entry with --stop"
+            .formatted(current.tag().source(), config.place()));
+  }
+
   @Override
   public void remove(Template template) {
     // Nothing to do: the user's program keeps or deletes its earlier versions itself.

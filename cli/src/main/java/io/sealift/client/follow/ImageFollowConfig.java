@@ -167,11 +167,11 @@ public record ImageFollowConfig(
       return new ProxmoxPlatform(
           this, runner, new ProxmoxConfigReader(ProxmoxConfigReader.DEFAULT_ROOT), messages);
     } else if (destination().equals("incus")) {
-      return new IncusPlatform(this, runner);
+      return new IncusPlatform(this, runner, messages);
     } else if (destination().equals("glance")) {
       return new GlancePlatform(this, runner, messages);
     } else if (destination().matches("registry:[\\w.-]+(:[0-9]+)?(/[a-z0-9._-]+)+")) {
-      return new OciRegistryPlatform(this, runner);
+      return new OciRegistryPlatform(this, runner, messages);
     }
     throw CommandFailure.usage(
         "--into: must be proxmox:STORAGE, incus, glance, registry:HOST/PATH without a tag, or"

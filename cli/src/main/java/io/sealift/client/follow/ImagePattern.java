@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Selects image names by their start, as {@code till-*} or {@code alice/*} do.
@@ -59,5 +60,13 @@ public record ImagePattern(Optional<String> account, String prefix) {
         .filter(image -> matches(image) && !ImageName.hasVersion(image) && !isPattern(image))
         .distinct()
         .toList();
+  }
+
+  /** Returns the matching names that have lost their last offered version, as users write them. */
+  public Stream<String> vacantNamesIn(SiteImageCatalog catalog) {
+    return catalog.vacantNames().stream()
+        .filter(vacant -> vacant.owner().value().equals(account.orElse(catalog.account().value())))
+        .map(vacant -> account.map(name -> name + "/").orElse("") + vacant.name())
+        .filter(this::matches);
   }
 }

@@ -2,6 +2,7 @@ package io.sealift.client.follow;
 
 import io.sealift.client.ApiJson;
 import io.sealift.client.report.CommandFailure;
+import io.sealift.client.report.UserMessages;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,7 +17,7 @@ import java.util.TreeMap;
  * Manages VM images in the default Incus project through the {@code incus} tool. Template names are
  * image aliases.
  */
-record IncusPlatform(ImageFollowConfig config, HostCommandRunner runner)
+record IncusPlatform(ImageFollowConfig config, HostCommandRunner runner, UserMessages messages)
     implements VmTemplatePlatform {
   private static final String IMAGES = "/1.0/images";
   private static final String ALIASES = IMAGES + "/aliases";
@@ -149,8 +150,13 @@ record IncusPlatform(ImageFollowConfig config, HostCommandRunner runner)
   public void makeCurrent(Template target, List<Template> others)
       throws IOException, InterruptedException {
     List<IncusImage> images = listImages();
+    Optional<InheritedSettings> waiting =
+        InheritedSettings.read(runner.directory()).filter(_ -> others.isEmpty());
     applyProfiles(
-        findImage(images, target), findImage(images, others.isEmpty() ? target : others.get(0)));
+        findImage(images, target),
+        waiting.isPresent()
+            ? waiting.get()
+            : settingsOf(findImage(images, others.isEmpty() ? target : others.get(0))));
     for (String alias : List.of(target.tag().numberedName(), config.name())) {
       Optional<IncusImage> aliasedImage =
           images.stream().filter(image -> image.hasAlias(alias)).findAny();
@@ -165,6 +171,24 @@ record IncusPlatform(ImageFollowConfig config, HostCommandRunner runner)
         query("PATCH", ALIASES + "/" + alias, body);
       }
     }
+    InheritedSettings.delete(runner.directory());
+  }
+
+  @Override
+  public void removeName(Template current) throws IOException, InterruptedException {
+    settingsOf(findImage(listImages(), current)).save(runner.directory(), messages);
+    runner.run("incus", "query", "--request", "DELETE", ALIASES + "/" + config.name());
+  }
+
+  private InheritedSettings settingsOf(IncusImage image) throws IOException, InterruptedException {
+    // Parse text, not JSON: the field "public" is a Java keyword, so no record can declare it.
+    boolean isPublic =
+        runner
+            .run("incus", "image", "show", "--project=default", image.fingerprint())
+            .lines()
+            .anyMatch("public: true"::equals);
+    return new InheritedSettings(
+        image.profiles().orElse(List.of("default")), Optional.of("public").filter(_ -> isPublic));
   }
 
   /**
@@ -172,23 +196,23 @@ record IncusPlatform(ImageFollowConfig config, HostCommandRunner runner)
    * firmware and devices. Also copies the other profiles and the {@code public} flag from the
    * previous image, {@code previous}.
    */
-  private void applyProfiles(IncusImage image, IncusImage previous)
+  private void applyProfiles(IncusImage image, InheritedSettings previous)
       throws IOException, InterruptedException {
     Map<String, String> properties = image.properties().orElse(Map.of());
     String sealiftProfile = properties.getOrDefault(PROFILE_PROPERTY, BIOS_PROFILE);
-    createProfile(sealiftProfile);
-    List<String> profiles = new ArrayList<>(previous.profiles().orElse(List.of("default")));
+    List<NamedResource> existing =
+        runner.runForJsonList(NamedResource.class, "incus", "query", PROFILES + "?recursion=1");
+    if (!existing.contains(new NamedResource(sealiftProfile))) {
+      createProfile(sealiftProfile);
+    }
+    List<String> profiles = new ArrayList<>(previous.labels());
+    // A profile may have been deleted while no image had the name.
+    profiles.removeIf(name -> !existing.contains(new NamedResource(name)));
     // Replace Sealift's old profile at the same list position, because later Incus profiles
     // override earlier ones.
     profiles.replaceAll(name ->
         name.startsWith(BIOS_PROFILE) || name.startsWith(UEFI_PROFILE) ? sealiftProfile : name);
     profiles.add(sealiftProfile);
-    // Parse text, not JSON: the field "public" is a Java keyword, so no record can declare it.
-    boolean isPublic =
-        runner
-            .run("incus", "image", "show", "--project=default", previous.fingerprint())
-            .lines()
-            .anyMatch("public: true"::equals);
     query(
         "PUT",
         IMAGES + "/" + image.fingerprint(),
@@ -198,15 +222,11 @@ record IncusPlatform(ImageFollowConfig config, HostCommandRunner runner)
             "profiles",
             profiles.stream().distinct().toList(),
             "public",
-            isPublic));
+            previous.access().isPresent()));
   }
 
   private void createProfile(String name) throws IOException, InterruptedException {
-    if (runner
-        .runForJsonList(NamedResource.class, "incus", "query", PROFILES + "?recursion=1")
-        .contains(new NamedResource(name))) {
-      return;
-    }
+
     var config =
         Map.of("security.secureboot", "false", "security.csm", "" + name.startsWith(BIOS_PROFILE));
     Map<String, Map<String, String>> devices = new TreeMap<>();

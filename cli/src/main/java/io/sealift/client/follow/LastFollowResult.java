@@ -1,6 +1,7 @@
 package io.sealift.client.follow;
 
 import io.sealift.client.ClientStateFileCodec;
+import io.sealift.client.RestFailure;
 import io.sealift.client.report.UserMessages;
 import io.sealift.model.release.ProgramRelease;
 import io.sealift.protocol.api.HostReportApi.HostReport;
@@ -126,7 +127,14 @@ public record LastFollowResult(
         lastReportedAt = Optional.of(now);
       }
     } catch (IOException e) {
-      messages.warn("the head office gets this result later: " + e.getMessage());
+      if (e instanceof RestFailure refusal
+          && refusal.isNotFound()
+          && report.version().isEmpty()
+          && report.error().isEmpty()) {
+        lastReportedAt = Optional.of(now); // The head office keeps no reports about a deleted name.
+      } else {
+        messages.warn("the head office gets this result later: " + e.getMessage());
+      }
     }
     return new LastFollowResult(report, at, wanted, failures, byTimer, lastReportedAt);
   }

@@ -2,6 +2,7 @@ package io.sealift.client.follow;
 
 import io.sealift.client.ApiJson;
 import io.sealift.client.report.CommandFailure;
+import io.sealift.client.report.UserMessages;
 import io.sealift.runtime.file.Directories;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -16,7 +17,8 @@ import java.util.TreeMap;
  * Publishes images as KubeVirt container disks to an OCI repository, using {@code skopeo}. Each
  * version is tagged with its number, and the current one also with {@code latest}.
  */
-record OciRegistryPlatform(ImageFollowConfig followConfig, HostCommandRunner runner)
+record OciRegistryPlatform(
+    ImageFollowConfig followConfig, HostCommandRunner runner, UserMessages messages)
     implements VmTemplatePlatform {
   private static final String LATEST = "latest";
   private static final String OWNERSHIP_TAG_ANNOTATION = "io.sealift.mark";
@@ -108,16 +110,22 @@ record OciRegistryPlatform(ImageFollowConfig followConfig, HostCommandRunner run
     if (tags().contains(tag)) {
       var _ = followConfig.ownedTag(ownershipTag(tag), true, imageReference(tag));
     }
-    List<Path> disks = files.write();
+    push(tag, ownershipTag, template.isArm(), "disk/disk.qcow2", files.write().get(0));
+  }
+
+  /** Pushes a container image that contains one file under the name {@code entry}. */
+  private void push(
+      String tag, TemplateOwnershipTag ownershipTag, boolean isArm, String entry, Path file)
+      throws IOException, InterruptedException {
     Path scratchDirectory = TemplateDiskCache.createScratchDirectory(runner.directory());
     Path tempFile = scratchDirectory.resolve("new");
     try {
-      TarFile.write(tempFile, "disk/disk.qcow2", disks.get(0), QEMU_UID);
+      TarFile.write(tempFile, entry, file, QEMU_UID);
       Blob layer = storeBlob(tempFile, "layer.v1.tar");
       Map<String, Object> imageConfig =
           Map.of(
               "architecture",
-              template.isArm() ? "arm64" : "amd64",
+              isArm ? "arm64" : "amd64",
               "os",
               "linux",
               "rootfs",
@@ -161,6 +169,30 @@ record OciRegistryPlatform(ImageFollowConfig followConfig, HostCommandRunner run
   public void makeCurrent(Template target, List<Template> others)
       throws IOException, InterruptedException {
     copy(imageReference(target.id()), LATEST);
+  }
+
+  /**
+   * Moves {@code latest} to an image without a disk, and deletes that. Deleting {@code latest}
+   * directly would also delete the version's other tags, and some registries allow no deletion.
+   */
+  @Override
+  public void removeName(Template current) throws IOException, InterruptedException {
+    TemplateOwnershipTag tag = current.tag();
+    Path notice =
+        Files.writeString(
+            runner.directory().resolve("notice"), tag.source() + " is withdrawn or deleted\n");
+    push(
+        LATEST,
+        new TemplateOwnershipTag(
+            tag.image(), tag.version(), tag.name(), "no-disk", tag.sequenceNumber()),
+        false,
+        "NOTICE",
+        notice);
+    try {
+      runner.run("skopeo", "delete", imageReference(LATEST));
+    } catch (IOException e) {
+      messages.warn("the tag latest stays, but has no disk: " + e.getMessage());
+    }
   }
 
   /**

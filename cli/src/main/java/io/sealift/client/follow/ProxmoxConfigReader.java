@@ -84,6 +84,13 @@ record ProxmoxConfigReader(Path root) {
         .findFirst();
   }
 
+  boolean hasPool(String name) throws IOException {
+    return read(root.resolve("user.cfg"))
+        .orElse("")
+        .lines()
+        .anyMatch(line -> line.startsWith("pool:" + name + ":"));
+  }
+
   /**
    * Reads the options of the named storage from {@code storage.cfg}, where a line {@code TYPE:
    * NAME} is followed by indented options. The map is empty for an unknown storage.

@@ -311,22 +311,35 @@ record ProxmoxPlatform(
       inheritPoolAndTags(targetVm, others);
     }
     for (Template other : others) {
-      ProxmoxVm oldVm = configReader.vm(other.id());
-      String name = other.tag().numberedName();
-      if (configReader.isOffline(oldVm.node())) {
-        // An offline node's template cannot be renamed. Only warn about the duplicate name, because
-        // nobody can clone that template while its node is offline.
-        messages.warn(
-            "the template %s keeps the name %s too, until its node %s is back"
-                .formatted(oldVm.id(), config.name(), oldVm.node()));
-      } else {
-        setOptions(
-            oldVm,
-            oldVm.tags().isEmpty() ? Map.of("name", name) : Map.of("name", name, "delete", "tags"));
-      }
+      giveNumberedName(other);
     }
     if (!target.isCurrent()) {
       setOptions(targetVm, Map.of("name", config.name()));
+    }
+    InheritedSettings.delete(runner.directory());
+  }
+
+  @Override
+  public void removeName(Template current) throws IOException, InterruptedException {
+    new InheritedSettings(
+            List.copyOf(configReader.vm(current.id()).tags()), configReader.pool(current.id()))
+        .save(runner.directory(), messages);
+    giveNumberedName(current);
+  }
+
+  private void giveNumberedName(Template template) throws IOException, InterruptedException {
+    ProxmoxVm oldVm = configReader.vm(template.id());
+    String name = template.tag().numberedName();
+    if (configReader.isOffline(oldVm.node())) {
+      // An offline node's template cannot be renamed. Only warn about the duplicate name, because
+      // nobody can clone that template while its node is offline.
+      messages.warn(
+          "the template %s keeps the name %s too, until its node %s is back"
+              .formatted(oldVm.id(), config.name(), oldVm.node()));
+    } else {
+      setOptions(
+          oldVm,
+          oldVm.tags().isEmpty() ? Map.of("name", name) : Map.of("name", name, "delete", "tags"));
     }
   }
 
@@ -339,6 +352,15 @@ record ProxmoxPlatform(
     for (Template other : others) {
       tags.addAll(configReader.vm(other.id()).tags());
       pool = pool.isPresent() ? pool : configReader.pool(other.id());
+    }
+    Optional<InheritedSettings> waiting =
+        InheritedSettings.read(runner.directory()).filter(_ -> others.isEmpty());
+    if (waiting.isPresent()) {
+      tags.addAll(waiting.get().labels());
+      Optional<String> formerPool = waiting.get().access();
+      if (pool.isEmpty() && formerPool.isPresent() && configReader.hasPool(formerPool.get())) {
+        pool = formerPool;
+      }
     }
     if (pool.isPresent() && !pool.equals(configReader.pool(targetVm.id()))) {
       runner.run(

@@ -5,6 +5,7 @@ import io.sealift.client.follow.VmTemplatePlatform.Template;
 import io.sealift.client.report.UserMessages;
 import io.sealift.protocol.view.DecisionSequenceNumber;
 import io.sealift.protocol.view.SiteImage;
+import io.sealift.protocol.view.VacantName;
 import io.sealift.protocol.view.VersionWithdrawalHistory;
 import io.sealift.runtime.file.Directories;
 import io.sealift.runtime.file.StateFile;
@@ -123,6 +124,42 @@ public final class RollbackGuard {
                     ? "; a restore of the head office may have forgotten that release, so first try 'image release %s:%d' there"
                         .formatted(config.image(), hostVersion)
                     : ""));
+  }
+
+  /**
+   * Checks and saves the decisions about a name without an offered version. Returns false if this
+   * host has never had a version of the name.
+   */
+  boolean admit(VacantName vacant, List<Template> templates) throws IOException {
+    var _ = file.readUnlessDamaged();
+    Optional<DecisionSequenceNumber> newest = newestDecision(templates);
+    if (saved.isEmpty() && templates.isEmpty()) {
+      return false;
+    }
+    String offerText =
+        "region %s offers no version of %s".formatted(config.region(), config.image());
+    if (!acceptsOlder) {
+      requireNotOutdated(vacant.stamp(), newest, offerText);
+    }
+    // A backup can contain a withdrawal that a later release has ended. Sequences follow the clock,
+    // so they can be compared across journals.
+    if (!acceptsOlder
+        && newest.filter(seen -> seen.sequence() > vacant.stamp().sequence()).isPresent()
+        && templates.stream()
+            .anyMatch(
+                template -> template.isCurrent() && vacant.hasEnded(template.tag().version()))) {
+      throw new OutdatedVersionException(
+          offerText
+              + ", but this host has seen a later decision, which a restore of the head office has"
+              + " forgotten; to keep the version, release it there again");
+    }
+    save(
+        new Saved(
+            config.image(),
+            vacant.stamp(),
+            saved.flatMap(Saved::version).filter(version -> !vacant.hasEnded(version)),
+            acceptsOlder ? overrule(newest, vacant.stamp()) : overruledRange()));
+    return true;
   }
 
   private void requireNotOutdated(

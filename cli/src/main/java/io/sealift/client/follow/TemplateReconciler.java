@@ -9,6 +9,7 @@ import io.sealift.model.SnapshotGeometry;
 import io.sealift.protocol.api.ImageJson;
 import io.sealift.protocol.api.VersionJson.VersionState;
 import io.sealift.protocol.view.SiteImage;
+import io.sealift.protocol.view.VacantName;
 import io.sealift.protocol.view.VersionWithdrawalHistory;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -20,6 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * One reconciliation pass: updates a platform's template to the region's latest version. The next
@@ -87,7 +89,8 @@ public final class TemplateReconciler {
   }
 
   /**
-   * Adds the latest version's template if needed, makes it current, and prunes old ones.
+   * Adds the latest version's template if needed, makes it current, and prunes old ones. A
+   * withdrawn or deleted version loses the template name even if no other version can take it.
    *
    * @throws OutdatedVersionException if the site reports an outdated latest version, or an older
    *     version without a signed rollback
@@ -97,6 +100,9 @@ public final class TemplateReconciler {
       throws IOException, InterruptedException, CommandFailure {
     List<Template> templates = completeTemplates();
     SiteImageCatalog catalog = source.catalog();
+    if (removeEnded(catalog, templates, rollbackGuard)) {
+      return;
+    }
     SiteImage latest = catalog.find(config.image());
     VersionWithdrawalHistory history =
         latest
@@ -111,8 +117,77 @@ public final class TemplateReconciler {
     }
     latest.notice().ifPresent(messages);
     isPilot = latest.state().is(VersionState.READY);
-    ImageJson image = latest.image();
-    config.requireTrusted(catalog.account(), image);
+    int latestVersion = latest.image().version();
+    try {
+      config.requireTrusted(catalog.account(), latest.image());
+      install(latest.image(), history, templates, source, rollbackGuard);
+    } catch (IOException | CommandFailure e) {
+      // A restored journal may have forgotten the release of a template from before the restore.
+      Predicate<TemplateOwnershipTag> hasEnded =
+          tag ->
+              tag.sequenceNumber().journal() == history.stamp().journal()
+                  && (history.withdrawn().contains(tag.version())
+                      || (tag.version() > latestVersion && history.hasTakenBack(tag.version())));
+      if (templates.stream()
+          .anyMatch(template -> template.isCurrent() && hasEnded.test(template.tag()))) {
+        try {
+          cache.prune(0);
+          stopOffering(completeTemplates(), hasEnded, history.withdrawn());
+        } catch (IOException | CommandFailure removalFailure) {
+          messages.warn(String.valueOf(removalFailure.getMessage()));
+        }
+      }
+      throw e;
+    }
+  }
+
+  /**
+   * Removes the templates and the cached disks of withdrawn and deleted versions, if the head
+   * office has signed that the region offers no other. Returns whether that leaves nothing to
+   * offer.
+   *
+   * @param templates the result of {@link #completeTemplates}
+   */
+  public boolean removeEnded(
+      SiteImageCatalog catalog, List<Template> templates, RollbackGuard rollbackGuard)
+      throws IOException, InterruptedException {
+    Optional<VacantName> found = catalog.findVacant(config.image());
+    if (found.isEmpty() || !rollbackGuard.admit(found.get(), templates)) {
+      return false;
+    }
+    VacantName vacant = found.get();
+    Optional<Integer> kept = version.filter(current -> !vacant.hasEnded(current));
+    // The cache may hold a later version than the current template, if its import has failed.
+    if (Stream.concat(vacant.withdrawn().stream(), vacant.deleted().stream())
+        .anyMatch(number -> number > kept.orElse(0))) {
+      cache.prune(0);
+    }
+    stopOffering(templates, tag -> vacant.hasEnded(tag.version()), vacant.withdrawn());
+    return version.isEmpty();
+  }
+
+  private void stopOffering(
+      List<Template> templates, Predicate<TemplateOwnershipTag> hasEnded, List<Integer> withdrawn)
+      throws IOException, InterruptedException {
+    for (Template template : templates) {
+      if (hasEnded.test(template.tag())) {
+        if (template.isCurrent()) {
+          platform.removeName(template);
+          version = version.filter(current -> current != template.tag().version());
+        }
+        remove(template, withdrawn.contains(template.tag().version()) ? "withdrawn" : "deleted");
+      }
+    }
+  }
+
+  private void install(
+      ImageJson image,
+      VersionWithdrawalHistory history,
+      List<Template> existing,
+      ImageSource source,
+      RollbackGuard rollbackGuard)
+      throws IOException, InterruptedException, CommandFailure {
+    List<Template> templates = existing;
     TemplateOwnershipTag tag =
         config.ownershipTag(image.version(), image.build().orElseThrow(), history.stamp());
     tag.requireReadable();
@@ -121,6 +196,9 @@ public final class TemplateReconciler {
           templates.stream().filter(template -> !template.isCurrent()).toList();
       templates =
           add(tag, image, source, () -> removeObsolete(nonCurrent, tag.version(), history, false));
+    } else if (version.filter(current -> current > tag.version()).isPresent()) {
+      // A rollback to a kept template downloads nothing, so the cache holds the withdrawn version.
+      cache.prune(0);
     }
     cache.prune(image.disks().size());
     Template target =

@@ -86,6 +86,12 @@ public interface VmTemplatePlatform {
       throws IOException, InterruptedException, CommandFailure;
 
   /**
+   * Takes the configured template name and the user's tags from the current template, which stays
+   * under its numbered name. The next {@link #makeCurrent} passes the tags and permissions on.
+   */
+  void removeName(Template current) throws IOException, InterruptedException;
+
+  /**
    * Returns the reason why an old template must be kept, or empty if it may be removed. Checking
    * first keeps failed removals out of the platform's log.
    */

@@ -24,7 +24,6 @@ import io.sealift.protocol.view.HostApi;
 import io.sealift.protocol.view.HostApi.ImageSelector;
 import io.sealift.protocol.view.HostApi.OfflineStatus;
 import io.sealift.protocol.view.HostApi.SiteImages;
-import io.sealift.protocol.view.SignedImage;
 import io.sealift.protocol.view.SiteImage;
 import io.sealift.security.tls.LeafCertificateChecker;
 import java.io.IOException;
@@ -50,7 +49,7 @@ public final class SiteClient {
 
   private volatile Optional<VerifiedAnswer> lastAnswer = Optional.empty();
 
-  private record VerifiedAnswer(List<SignedImage> images, SiteImageCatalog catalog) {}
+  private record VerifiedAnswer(SiteImages response, SiteImageCatalog catalog) {}
 
   private record Reply<A>(SiteConnection connection, A response) {}
 
@@ -194,14 +193,15 @@ public final class SiteClient {
   }
 
   private SiteImageCatalog catalog(Reply<SiteImages> reply) throws IOException {
-    List<SignedImage> images = reply.response().images();
+    SiteImages response = reply.response();
     // A watcher gets the same answer all day, and checking its signatures would be most of its
     // work.
-    Optional<VerifiedAnswer> known = lastAnswer.filter(answer -> answer.images().equals(images));
+    Optional<VerifiedAnswer> known =
+        lastAnswer.filter(answer -> answer.response().equals(response));
     VerifiedAnswer answer =
         known.isPresent()
             ? known.get()
-            : new VerifiedAnswer(images, SiteImageCatalog.verify(site, account, images));
+            : new VerifiedAnswer(response, SiteImageCatalog.verify(site, account, response));
     lastAnswer = Optional.of(answer);
     return answer.catalog();
   }

@@ -20,7 +20,9 @@ import io.sealift.protocol.api.VersionApi.ImageFound;
 import io.sealift.protocol.api.VersionJson;
 import io.sealift.protocol.view.HostApi;
 import io.sealift.protocol.view.SignedImage;
+import io.sealift.protocol.view.SignedVacantName;
 import io.sealift.protocol.view.SiteImage;
+import io.sealift.protocol.view.VacantName;
 import io.sealift.security.signature.TextVerifier;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -37,24 +39,26 @@ import java.util.stream.Stream;
  *
  * @param account the account of this host's access key
  * @param images the newest first
+ * @param vacantNames the names that have lost their last offered version
  */
-public record SiteImageCatalog(RegionId region, AccountId account, List<SiteImage> images) {
+public record SiteImageCatalog(
+    RegionId region, AccountId account, List<SiteImage> images, List<VacantName> vacantNames) {
   private static final Pattern FULL_ID = Pattern.compile(ImageId.PREFIX + "[a-z0-9]{20}");
   private static final Pattern PARTIAL_ID = Pattern.compile(ImageId.PREFIX + "[a-z0-9]{8,19}");
 
   /**
-   * Verifies the coordinator's signature on each image in an agent's response. One invalid image
+   * Verifies the coordinator's signature on each entry in an agent's response. One invalid entry
    * fails the whole response.
    */
   public static SiteImageCatalog verify(
-      SavedSite site, AccountId account, List<SignedImage> signedImages) throws IOException {
+      SavedSite site, AccountId account, HostApi.SiteImages response) throws IOException {
     TextVerifier verifier = TextVerifier.of(site.signingKeys());
     List<SiteImage> images = new ArrayList<>();
-    for (SignedImage signed : signedImages) {
+    for (SignedImage signed : response.images()) {
       if (!signed.isSignedBy(verifier)) {
         throw new ForgedImageException(site.region());
       }
-      SiteImage siteImage = decode(signed, site.region());
+      SiteImage siteImage = decode(signed.text(), SiteImage.class, site.region());
       if (!siteImage.image().region().equals(site.region())) {
         throw new ForgedImageException(site.region());
       }
@@ -62,16 +66,23 @@ public record SiteImageCatalog(RegionId region, AccountId account, List<SiteImag
     }
     images.sort(
         Comparator.comparing((SiteImage siteImage) -> siteImage.image().createdAt()).reversed());
-    return new SiteImageCatalog(site.region(), account, images);
+    List<VacantName> vacantNames = new ArrayList<>();
+    for (SignedVacantName signed : response.vacantNames().orElse(List.of())) {
+      if (!signed.isSignedBy(verifier)) {
+        throw new ForgedImageException(site.region());
+      }
+      vacantNames.add(decode(signed.text(), VacantName.class, site.region()));
+    }
+    return new SiteImageCatalog(site.region(), account, images, vacantNames);
   }
 
   /**
-   * Decodes a signed image. An unreadable one fails the whole list, because skipping it could make
+   * Decodes a signed entry. An unreadable one fails the whole list, because skipping it could make
    * an older version look like the latest.
    */
-  private static SiteImage decode(SignedImage signed, RegionId region) throws IOException {
+  private static <T> T decode(String text, Class<T> type, RegionId region) throws IOException {
     try {
-      return ApiJson.decode(signed.text().getBytes(StandardCharsets.UTF_8), SiteImage.class);
+      return ApiJson.decode(text.getBytes(StandardCharsets.UTF_8), type);
     } catch (NewerReleaseException e) {
       throw UpgradeNeededException.toRead("an image in region " + region, e);
     }
@@ -116,6 +127,18 @@ public record SiteImageCatalog(RegionId region, AccountId account, List<SiteImag
           Refusal.of(RefusalReason.NOT_FOUND, "", "\"%s\" means several images".formatted(text)));
     }
     return matches.stream().findFirst().orElseThrow(() -> notFound(text));
+  }
+
+  /** Returns the decisions about a name such as {@code web}, unless the region offers a version. */
+  public Optional<VacantName> findVacant(String text) {
+    return ImageName.parse(text)
+        .filter(name -> meansLatest(name) && findByName(name).isEmpty())
+        .flatMap(name ->
+            vacantNames.stream()
+                .filter(vacant -> vacant.name().equals(name.name()))
+                .filter(
+                    vacant -> vacant.owner().value().equals(name.account().orElse(account.value())))
+                .max(Comparator.comparing(VacantName::stamp)));
   }
 
   private Stream<SiteImage> versionsOf(ImageName name) {

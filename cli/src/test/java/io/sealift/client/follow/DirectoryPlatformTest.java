@@ -59,6 +59,10 @@ final class DirectoryPlatformTest {
     site.content = Optional.of(work.resolve("content"));
     site.size = new TemplateSpec.DiskSize(Files.size(work.resolve(version + ".raw")), TestSite.MIB);
     site.offer(TestSite.image(version, true, disks));
+    pass();
+  }
+
+  private void pass() throws Exception {
     ImageFollowConfig config = TestSite.entry("dir", images.toString(), settings);
     UserMessages messages = UserMessages.to(notes::add);
     VmTemplatePlatform platform = config.platform(new HostCommandRunner(cache, Map.of()), messages);
@@ -90,6 +94,20 @@ final class DirectoryPlatformTest {
     shell(
         "cd images; sha256sum -c *.sha256; test $(ls *.sha256 | wc -l) = 3; qemu-img compare"
             + " web.qcow2 ../3.raw; test $(stat -c %a * | uniq) = 644");
+  }
+
+  @Test
+  void withdrawnVersionsLeaveNoFileAndAValidOneKeepsOnlyItsNumberedName() throws Exception {
+    release(1);
+    release(2, 2);
+
+    site.withdraw(2);
+    pass();
+    assertThat(names()).containsExactly("web.v1.qcow2");
+
+    site.withdraw(1, 2);
+    pass();
+    shell("test -z \"$(find images web-dir -type f)\"");
   }
 
   @Test

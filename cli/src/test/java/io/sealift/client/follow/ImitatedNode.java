@@ -118,6 +118,10 @@ final class ImitatedNode {
   TemplateReconciler pass(SiteImage latest)
       throws IOException, InterruptedException, CommandFailure {
     site.offer(latest);
+    return pass();
+  }
+
+  TemplateReconciler pass() throws IOException, InterruptedException, CommandFailure {
     TemplateReconciler reconciler =
         new TemplateReconciler(
             new TemplateDiskCache(runner.directory(), entry()),

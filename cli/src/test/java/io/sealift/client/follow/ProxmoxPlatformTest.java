@@ -224,6 +224,40 @@ final class ProxmoxPlatformTest {
   }
 
   @Test
+  void aWithdrawnLastVersionLosesItsNameAndTagsButStaysForItsLinkedClone() throws Exception {
+    node.useStorage("vms", "dir", "");
+    node.release(1);
+    node.run("qm set %s --tags debian".formatted(node.id("web")));
+    node.run("qm clone %s 200 --name vm".formatted(node.id("web")));
+    List<String> volumes = node.volumes();
+    node.site.withdraw(1);
+
+    assertThat(node.pass().version()).isEmpty();
+
+    assertThat(node.names()).containsExactlyInAnyOrder("vm", "web.v1");
+    assertThat(node.config("web.v1")).doesNotContain("tags:");
+    assertThat(node.volumes()).isEqualTo(volumes);
+    node.run("qm destroy 200");
+    node.pass();
+    assertThat(node.names()).isEmpty();
+  }
+
+  @Test
+  void theVersionAfterAWithdrawnLastOneInheritsItsPoolAndTags() throws Exception {
+    node.release(1);
+    node.run("qm imitate pool golden");
+    node.run("pvesh set /pools --poolid golden --vms " + node.id("web"));
+    node.run("qm set %s --tags debian".formatted(node.id("web")));
+    node.site.withdraw(1);
+    node.pass();
+    assertThat(node.names()).isEmpty();
+
+    node.release(2);
+
+    assertArranged("debian");
+  }
+
+  @Test
   void thePoolAndTheTagsMoveWithTheNameAlsoAtARollback() throws Exception {
     node.release(1, 2);
     node.run("qm imitate pool golden");

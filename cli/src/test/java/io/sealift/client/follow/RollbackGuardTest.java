@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.sealift.client.report.UserMessages;
 import io.sealift.protocol.view.DecisionSequenceNumber;
 import io.sealift.protocol.view.SiteImage;
+import io.sealift.protocol.view.VacantName;
 import io.sealift.protocol.view.VersionWithdrawalHistory;
 import io.sealift.runtime.file.Directories;
 import java.io.IOException;
@@ -225,6 +226,123 @@ final class RollbackGuardTest {
 
     assertThat(platform.names()).containsExactly("1", "2*");
     assertRefused(FIRST, LATER);
+  }
+
+  /** The site offers no version, and shows that these are deleted. */
+  private void passWithDeleted(DecisionSequenceNumber stamp, Integer... deleted) throws Exception {
+    site.vacantNames =
+        List.of(
+            new VacantName(site.catalog().account(), "web", stamp, List.of(), List.of(deleted)));
+    pass(false);
+  }
+
+  private void assertUntouched(String... names) {
+    assertThat(platform.names()).containsExactly(names);
+    assertThat(cache.resolve("web.qcow2")).exists();
+  }
+
+  @Test
+  void theLastVersionsGoWithTheirCacheAndNoReplayBringsThemBack() throws Exception {
+    passes(FIRST, SECOND);
+
+    passWithDeleted(at(5, 2), 1, 2);
+
+    assertThat(platform.names()).isEmpty();
+    assertThat(cache).isEmptyDirectory();
+    assertRefused(SECOND, LATER);
+  }
+
+  @Test
+  void aSiteThatHidesTheNameRemovesNothing() throws Exception {
+    passes(FIRST);
+
+    assertThatThrownBy(() -> pass(false)).hasMessageContaining("has no image");
+    assertThatThrownBy(() -> pass(false, TestSite.image(1, false, 1)))
+        .hasMessageContaining("no released version");
+
+    assertUntouched("1*");
+  }
+
+  @Test
+  void aReplayedEndOfAVersionThatIsOfferedAgainRemovesNothing() throws Exception {
+    passes(SECOND);
+    passWithDeleted(at(5, 2), 2);
+    passes(RELEASED_AGAIN);
+
+    assertThatThrownBy(() -> passWithDeleted(at(5, 2), 2)).hasMessageContaining(LATER);
+
+    assertUntouched("2*");
+  }
+
+  @Test
+  void aRestoreThatBringsBackAnEndedDecisionRemovesNothingUntilTheUserAcceptsIt() throws Exception {
+    passes(RELEASED_AGAIN);
+
+    for (int attempt = 0; attempt < 2; attempt++) {
+      assertThatThrownBy(() -> passWithDeleted(at(6, 2), 2))
+          .hasMessageContaining("a restore of the head office has forgotten");
+    }
+    assertUntouched("2*");
+
+    pass(true);
+    assertThat(platform.names()).isEmpty();
+  }
+
+  @Test
+  void aVersionThatARestoreHasForgottenOutlastsTheDeletionOfOthers() throws Exception {
+    passes(FIRST, SECOND);
+
+    assertThatThrownBy(() -> passWithDeleted(at(6, 9), 1, 1002))
+        .hasMessageContaining("has no image");
+
+    assertThat(platform.names()).containsExactly("2*");
+  }
+
+  @Test
+  void aVersionThatThePlatformKeepsLosesOnlyItsName() throws Exception {
+    passes(FIRST);
+    platform.refusesRemovals = true;
+
+    passWithDeleted(at(5, 1), 1);
+
+    assertThat(platform.names()).containsExactly("1");
+    assertThat(cache).isEmptyDirectory();
+  }
+
+  @Test
+  void theNextPassFinishesARemovalThatWasKilled() throws Exception {
+    passes(FIRST);
+    platform.stepsLeft = 1;
+    assertThatThrownBy(() -> passWithDeleted(at(5, 1), 1)).hasMessage("killed");
+
+    passWithDeleted(at(5, 1), 1);
+
+    assertThat(platform.names()).isEmpty();
+  }
+
+  @Test
+  void aNewHostFailsForANameWithoutAVersion() {
+    for (int attempt = 0; attempt < 2; attempt++) {
+      assertThatThrownBy(() -> passWithDeleted(at(5, 1), 1)).hasMessageContaining("has no image");
+    }
+  }
+
+  @Test
+  void aWithdrawnVersionGoesAlsoIfItsReplacementFails() throws Exception {
+    passes(SECOND);
+    platform.isFull = true;
+
+    assertThatThrownBy(() -> passes(ROLLED_BACK)).hasMessage("no space");
+
+    assertThat(platform.names()).isEmpty();
+    assertThat(cache).isEmptyDirectory();
+  }
+
+  @Test
+  void aRollbackToAKeptTemplateDeletesTheCachedDisksOfTheWithdrawnVersion() throws Exception {
+    passes(FIRST, SECOND, ROLLED_BACK);
+
+    assertThat(cache).isEmptyDirectory();
   }
 
   @Test

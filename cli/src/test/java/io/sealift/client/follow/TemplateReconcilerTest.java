@@ -104,6 +104,11 @@ final class TemplateReconcilerTest {
     }
 
     @Override
+    public void removeName(Template current) {
+      set(current.id(), current.tag(), true, false);
+    }
+
+    @Override
     public void remove(Template template) throws IOException {
       if (refusesRemovals) {
         throw new IOException("a clone needs it");
@@ -386,7 +391,7 @@ final class TemplateReconcilerTest {
 
     release(1);
 
-    assertThat(cached()).containsExactly("last.json", "web.qcow2");
+    assertThat(cached()).containsExactly("last.json");
   }
 
   @Test

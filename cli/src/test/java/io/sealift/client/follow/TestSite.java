@@ -15,6 +15,7 @@ import io.sealift.protocol.api.ImageJsonBuilder;
 import io.sealift.protocol.api.OpenEnum;
 import io.sealift.protocol.view.DecisionSequenceNumber;
 import io.sealift.protocol.view.SiteImage;
+import io.sealift.protocol.view.VacantName;
 import io.sealift.protocol.view.VersionWithdrawalHistory;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -38,6 +39,7 @@ public final class TestSite implements TemplateReconciler.ImageSource {
   private static final int QCOW2_MAGIC = 0x514649fb;
 
   List<SiteImage> images = List.of();
+  List<VacantName> vacantNames = List.of();
   TemplateSpec.DiskSize size = new TemplateSpec.DiskSize(64 * MIB, MIB);
   int exports;
 
@@ -89,7 +91,8 @@ public final class TestSite implements TemplateReconciler.ImageSource {
                 with(
                     released(json(version, 1).name(name).createdAt(Instant.EPOCH).build(), true),
                     history))
-            .toList());
+            .toList(),
+        List.of());
   }
 
   /** A version that is not the latest one is withdrawn. */
@@ -151,6 +154,21 @@ public final class TestSite implements TemplateReconciler.ImageSource {
             takenBackUpTo,
             latest.releasedLater());
     images = Stream.concat(Stream.of(with(latest, history)), Stream.of(withdrawn)).toList();
+    vacantNames = List.of();
+  }
+
+  /** Serves no version, because these are withdrawn. */
+  void withdraw(Integer... versions) {
+    rollbacks++;
+    images = List.of();
+    vacantNames =
+        List.of(
+            new VacantName(
+                OWNER,
+                "web",
+                new DecisionSequenceNumber(1, 1000L * rollbacks),
+                List.of(versions),
+                List.of()));
   }
 
   /** Returns what the host remembers, in a file beside its cache. */
@@ -179,7 +197,7 @@ public final class TestSite implements TemplateReconciler.ImageSource {
 
   @Override
   public SiteImageCatalog catalog() {
-    return new SiteImageCatalog(SOUTH, OWNER, images);
+    return new SiteImageCatalog(SOUTH, OWNER, images, vacantNames);
   }
 
   @Override

@@ -11,13 +11,18 @@ import io.sealift.model.ImageId;
 import io.sealift.model.RegionId;
 import io.sealift.model.digest.DiskDigest;
 import io.sealift.model.digest.ImageDigest;
+import io.sealift.protocol.view.DecisionSequenceNumber;
+import io.sealift.protocol.view.HostApi;
 import io.sealift.protocol.view.SignedImage;
+import io.sealift.protocol.view.SignedVacantName;
 import io.sealift.protocol.view.SiteImage;
+import io.sealift.protocol.view.VacantName;
 import io.sealift.security.signature.TextSigner;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** What a host makes of an agent's answers, also of a hostile one's. */
@@ -64,7 +69,10 @@ class SiteImageCatalogTest {
   }
 
   private static SiteImageCatalog catalog(SignedImage... answer) throws IOException {
-    return SiteImageCatalog.verify(SOUTH, new AccountId("alice"), List.of(answer));
+    return SiteImageCatalog.verify(
+        SOUTH,
+        new AccountId("alice"),
+        new HostApi.SiteImages(List.of(answer), "auto", Optional.empty(), Optional.empty()));
   }
 
   private static int version(String text) throws IOException {
@@ -86,6 +94,30 @@ class SiteImageCatalogTest {
     assertThat(version("bob/web")).isEqualTo(9);
     assertThat(version(id(6))).isEqualTo(6);
     assertThat(version(id(8).substring(0, 12))).isEqualTo(8);
+  }
+
+  private static SiteImageCatalog withVacantName(SignedVacantName name, SignedImage... images)
+      throws IOException {
+    return SiteImageCatalog.verify(
+        SOUTH,
+        new AccountId("alice"),
+        new HostApi.SiteImages(
+            List.of(images), "auto", Optional.empty(), Optional.of(List.of(name))));
+  }
+
+  @Test
+  void aVacantNameCountsOnlyAsSignedAndForItsOwnersNameWithoutAnOffer() throws IOException {
+    var vacant =
+        new VacantName(
+            new AccountId("bob"), "web", new DecisionSequenceNumber(1, 1), List.of(), List.of(8));
+    SignedVacantName signed = SignedVacantName.of(vacant, COORDINATOR);
+    var altered = new SignedVacantName(signed.text().replace("[8]", "[9]"), signed.signature());
+
+    assertThat(withVacantName(signed).findVacant("bob/web")).contains(vacant);
+    assertThat(withVacantName(signed).findVacant("web")).isEmpty();
+    assertThat(withVacantName(signed).findVacant("bob/db")).isEmpty();
+    assertThat(withVacantName(signed, SHARED).findVacant("bob/web")).isEmpty();
+    assertThatThrownBy(() -> withVacantName(altered)).isInstanceOf(ForgedImageException.class);
   }
 
   @Test

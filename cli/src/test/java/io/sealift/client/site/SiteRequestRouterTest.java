@@ -150,7 +150,7 @@ class SiteRequestRouterTest {
             List.of(
                 SiteImageCatalogTest.signed("south", "alice", "web", 7, true),
                 SiteImageCatalogTest.signed("south", "alice", "db", 3, true));
-        send(exchange, 200, new SiteImages(images, "auto", alone));
+        send(exchange, 200, new SiteImages(images, "auto", alone, Optional.empty()));
       }
     }
   }

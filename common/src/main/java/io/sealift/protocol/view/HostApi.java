@@ -93,9 +93,13 @@ public final class HostApi {
    *
    * @param transfer the transfer mode that the cluster's settings allow, such as {@code auto}
    * @param alone present while the site has no contact with any coordinator
+   * @param vacantNames the matching names that have lost their last offered version; absent if none
    */
   public record SiteImages(
-      List<SignedImage> images, String transfer, Optional<OfflineStatus> alone) {}
+      List<SignedImage> images,
+      String transfer,
+      Optional<OfflineStatus> alone,
+      Optional<List<SignedVacantName>> vacantNames) {}
 
   /**
    * A host's request for a LUKS passphrase with which to encrypt a new VM disk. The image need not

@@ -42,6 +42,7 @@ public sealed interface ViewMessage {
    * @param id changes with the content
    * @param keys the region's keys that are not destroyed
    * @param revocations absent if the page has none
+   * @param vacantNames absent if the page has none
    */
   record ViewPage(
       int number,
@@ -49,16 +50,17 @@ public sealed interface ViewMessage {
       List<HostAccessKey> accessKeys,
       List<KeyJson> keys,
       List<ImageWithReaders> images,
-      Optional<List<SignedRevocations>> revocations)
+      Optional<List<SignedRevocations>> revocations,
+      Optional<List<VacantNameWithReaders>> vacantNames)
       implements ViewMessage {
-    /** Creates a page with an empty {@code revocations} field. */
+    /** Creates a page without revocations and vacant names. */
     public ViewPage(
         int number,
         String id,
         List<HostAccessKey> accessKeys,
         List<KeyJson> keys,
         List<ImageWithReaders> images) {
-      this(number, id, accessKeys, keys, images, Optional.empty());
+      this(number, id, accessKeys, keys, images, Optional.empty(), Optional.empty());
     }
 
     @Override
@@ -187,6 +189,12 @@ public sealed interface ViewMessage {
    * description than the accounts with which the image is shared.
    */
   record ImageWithReaders(List<AccountId> readers, SignedImage image) {}
+
+  /**
+   * The signed decisions about a name without an offered version, and the accounts that get them.
+   */
+  record VacantNameWithReaders(
+      AccountId owner, String name, List<AccountId> readers, SignedVacantName signed) {}
 
   /**
    * The table of contents of a view. It commits the view by mapping each page number to the id of

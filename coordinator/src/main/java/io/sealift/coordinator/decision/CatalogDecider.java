@@ -6,6 +6,7 @@ import io.sealift.coordinator.command.CatalogCommand.CreateImageRequest;
 import io.sealift.coordinator.command.CatalogCommand.CreateSnapshotRequest;
 import io.sealift.coordinator.decision.batch.DecisionContext;
 import io.sealift.coordinator.decision.lifecycle.Decider;
+import io.sealift.coordinator.decision.lifecycle.DeletionLog;
 import io.sealift.coordinator.decision.lifecycle.HoldDecider;
 import io.sealift.coordinator.decision.lifecycle.ImageRemover;
 import io.sealift.coordinator.decision.lifecycle.RevocationLog;
@@ -22,6 +23,7 @@ import io.sealift.coordinator.policy.copy.SnapshotRequestValidator;
 import io.sealift.coordinator.policy.retention.DeletionValidator;
 import io.sealift.coordinator.state.ExtendedImageAttributes;
 import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.Share;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetId;
@@ -133,11 +135,13 @@ record CatalogDecider(DecisionContext context) implements Decider {
   private String modifyImage(AccountId account, CatalogCommand.ImageChange change) {
     Optional<Image> before = state().image(change.imageId());
     Optional<Build> previousBuild = before.flatMap(old -> old.build(state()));
+    List<Share> shares = before.map(old -> List.copyOf(state().shares().of(old))).orElse(List.of());
     String id = apply(ImageChangeValidator.modify(state(), account, change));
     Image image = state().image(id).orElseThrow();
     if (!image.version().equals(before.orElseThrow().version())) {
       versionLifecycle().imageAdded(image);
       versionLifecycle().imageRemoved(before.get());
+      new DeletionLog(context).recordDeletion(before.get(), shares);
       versionLifecycle().withdrawIfBuildWithdrawn(image.version());
     } else if (!image.build(state()).equals(previousBuild)) {
       versionLifecycle().onBuildChanged(image);

@@ -42,6 +42,11 @@ public final class HostVersionStatusResolver {
         && versions.offeredIn(host.report().region()).map(Version::number).equals(hostVersion)) {
       return FollowerState.CURRENT;
     }
+    if (hostVersion.isEmpty()
+        && host.report().error().isEmpty()
+        && versions.latestIn(host.report().region()).isEmpty()) {
+      return FollowerState.WAITING;
+    }
     // WAITING means that the host's region has nothing newer to offer. Hence "<=": the region's
     // latest version can be older than the host's, and hosts do not downgrade to it.
     boolean hasNewestAvailable =

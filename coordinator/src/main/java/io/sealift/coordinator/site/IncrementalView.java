@@ -4,6 +4,7 @@ import io.sealift.coordinator.site.SiteViewProjector.Latest;
 import io.sealift.coordinator.site.UnsignedViewPage.VisibleImage;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageNameId;
+import io.sealift.coordinator.state.ImageNameRecord;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.coordinator.state.cluster.ImageVersions;
 import io.sealift.model.AccountId;
@@ -45,6 +46,8 @@ final class IncrementalView {
   private final RegionId region;
   private final Map<Integer, Set<ImageId>> imagesByPage = new HashMap<>();
   private final Map<KeyReference, BitSet> pagesByKey = new HashMap<>();
+  private final Map<Integer, Map<String, List<UnsignedViewPage.VisibleVacantName>>>
+      vacantNamesByPage = new HashMap<>();
   private final BitSet stalePages = new BitSet();
 
   /** What each name means to each reader. Names with one version are left out, to save memory. */
@@ -92,6 +95,7 @@ final class IncrementalView {
 
   /** Invalidates the name's previous and new latest image, if a reader would see a difference. */
   void checkLatest(ClusterState state, ImageNameId name) {
+    checkVacancy(state, ImageNameRecord.of(state, name));
     if (state.names().versionCount(name) <= 1) {
       latestByName.remove(name);
     }
@@ -110,6 +114,20 @@ final class IncrementalView {
           }
           return after;
         });
+  }
+
+  private void checkVacancy(ClusterState state, ImageNameRecord record) {
+    String name = record.id().toString();
+    var entries = new VacantNameProjector(state, record, region).entries();
+    if (entries.isEmpty() && vacantNamesByPage.isEmpty()) {
+      return;
+    }
+    int pageNumber = projector.pageOf(name);
+    var names = vacantNamesByPage.computeIfAbsent(pageNumber, _ -> new TreeMap<>());
+    if (!entries.equals(names.getOrDefault(name, List.of()))) {
+      names.compute(name, (_, _) -> entries.isEmpty() ? null : entries);
+      stalePages.set(pageNumber);
+    }
   }
 
   private Map<AccountId, Optional<Latest>> latestByReader(ClusterState state, ImageNameId name) {
@@ -163,6 +181,9 @@ final class IncrementalView {
     if (!inputs.equals(commonInputs)) {
       commonInputs = inputs;
       latestByName.clear();
+      state
+          .all(ImageNameRecord.class, ImageNameRecord.KIND)
+          .forEach(record -> checkVacancy(state, record));
       stalePages.set(0, ViewMessage.PAGE_COUNT);
     }
     Map<Integer, UnsignedViewPage> newRightsPages = projector.rightsPages(state, region);
@@ -196,6 +217,12 @@ final class IncrementalView {
               reader ->
                   latestByReader.computeIfAbsent(reader, _ -> findLatest(state, name, reader))));
     }
-    return rightsPages.getOrDefault(pageNumber, UnsignedViewPage.EMPTY).withImages(entries);
+    return rightsPages
+        .getOrDefault(pageNumber, UnsignedViewPage.EMPTY)
+        .withEntries(
+            entries,
+            vacantNamesByPage.getOrDefault(pageNumber, Map.of()).values().stream()
+                .flatMap(List::stream)
+                .toList());
   }
 }

@@ -135,7 +135,11 @@ final class SiteViewProjector {
                 pageOf(id),
                 number ->
                     new UnsignedViewPage(
-                        new ArrayList<>(), new ArrayList<>(), List.of(), new ArrayList<>()));
+                        new ArrayList<>(),
+                        new ArrayList<>(),
+                        List.of(),
+                        new ArrayList<>(),
+                        List.of()));
     for (Account account : state.all(Account.class, Account.KIND)) {
       account.accessKeys().stream()
           .filter(key -> key.readsIn(region))

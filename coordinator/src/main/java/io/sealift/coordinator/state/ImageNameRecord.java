@@ -18,6 +18,7 @@ import java.util.stream.Stream;
  * @param withdrawn the withdrawn builds in order of withdrawal, including those of deleted versions
  * @param decided the counter of releases and withdrawals; absent while only the first version has
  *     been released
+ * @param deletions absent until a finished image is deleted
  */
 @JsonTypeName("name")
 public record ImageNameRecord(
@@ -25,7 +26,8 @@ public record ImageNameRecord(
     int deletedUpTo,
     Optional<ReplicationRule> rule,
     List<WithdrawnBuild> withdrawn,
-    Optional<DecisionCounter> decided)
+    Optional<DecisionCounter> decided,
+    Optional<NameDeletions> deletions)
     implements Entity {
   public static final String KIND = "name/";
 
@@ -56,6 +58,16 @@ public record ImageNameRecord(
             withdrawn.subList(Math.max(0, withdrawn.size() - MAX_WITHDRAWN), withdrawn.size()));
   }
 
+  /** Creates the record of a name without deletions. */
+  public ImageNameRecord(
+      ImageNameId id,
+      int deletedUpTo,
+      Optional<ReplicationRule> rule,
+      List<WithdrawnBuild> withdrawn,
+      Optional<DecisionCounter> decided) {
+    this(id, deletedUpTo, rule, withdrawn, decided, Optional.empty());
+  }
+
   public static ImageNameRecord of(EntityLookup state, ImageNameId id) {
     return state
         .find(ImageNameRecord.class, KIND + id)
@@ -68,7 +80,16 @@ public record ImageNameRecord(
   }
 
   public ImageNameRecord withRule(Optional<ReplicationRule> newRule) {
-    return new ImageNameRecord(id, deletedUpTo, newRule, withdrawn, decided);
+    return new ImageNameRecord(id, deletedUpTo, newRule, withdrawn, decided, deletions);
+  }
+
+  public ImageNameRecord withDeletedUpTo(int number) {
+    return new ImageNameRecord(id, number, rule, withdrawn, decided, deletions);
+  }
+
+  public ImageNameRecord withDeletions(NameDeletions newDeletions) {
+    return new ImageNameRecord(
+        id, deletedUpTo, rule, withdrawn, decided, Optional.of(newDeletions));
   }
 
   /**
@@ -84,7 +105,7 @@ public record ImageNameRecord(
         new DecisionCounter(
             Math.max(last.sequence() + 1, now.getEpochSecond()),
             Math.max(last.takenBackUpTo(), takenBack));
-    return new ImageNameRecord(id, deletedUpTo, rule, withdrawn, Optional.of(next));
+    return new ImageNameRecord(id, deletedUpTo, rule, withdrawn, Optional.of(next), deletions);
   }
 
   /** Returns a new version's status: waiting under a replication rule, and otherwise released. */
@@ -116,6 +137,7 @@ public record ImageNameRecord(
                 withdrawn.stream().filter(entry -> entry.number() != number),
                 builds.distinct().map(build -> new WithdrawnBuild(number, build)))
             .toList(),
-        decided);
+        decided,
+        deletions);
   }
 }

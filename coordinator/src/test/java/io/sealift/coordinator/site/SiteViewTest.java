@@ -43,6 +43,7 @@ import io.sealift.protocol.view.DecisionSequenceNumber;
 import io.sealift.protocol.view.HostAccessKey;
 import io.sealift.protocol.view.HostAccessKeyProof;
 import io.sealift.protocol.view.SiteImage;
+import io.sealift.protocol.view.VacantName;
 import io.sealift.protocol.view.VersionWithdrawalHistory;
 import io.sealift.protocol.view.ViewMessage;
 import io.sealift.protocol.view.ViewMessage.ImageWithReaders;
@@ -254,6 +255,93 @@ class SiteViewTest {
       web.imported();
       web.set(TestRule.to(SOUTH));
     });
+  }
+
+  private List<VacantName> vacantNamesOf(AccountId reader) throws IOException {
+    publish();
+    List<VacantName> names = new ArrayList<>();
+    for (var entry :
+        pages().flatMap(page -> page.vacantNames().orElse(List.of()).stream()).toList()) {
+      assertThat(entry.signed().isSignedBy(sealer.signer().verifier())).isTrue();
+      if (entry.readers().contains(reader)) {
+        names.add(StrictJson.readLenient(entry.signed().text(), VacantName.class));
+      }
+    }
+    return names;
+  }
+
+  @Test
+  void aNameIsVacantFromTheWithdrawalOfItsLastVersionUntilTheNextRelease() throws IOException {
+    web.share(web.image(1, SOUTH), true);
+    DecisionSequenceNumber before = history(ACME).stamp();
+    assertThat(vacantNamesOf(ACME)).isEmpty();
+
+    web.run(VersionAction.WITHDRAW, "web:1");
+
+    VacantName vacant = vacantNamesOf(ACME).getFirst();
+    assertThat(vacant.withdrawn()).containsExactly(1);
+    assertThat(vacant.stamp()).isGreaterThan(before);
+    assertThat(vacantNamesOf(BOLD)).containsExactly(vacant);
+    web.run(VersionAction.RELEASE, "web:1");
+    assertThat(vacantNamesOf(ACME)).isEmpty();
+    assertThat(history(ACME).stamp()).isGreaterThan(vacant.stamp());
+  }
+
+  @Test
+  void aDeletionReachesTheAccountWhoseShareItEndsButLaterVersionsDoNot() throws IOException {
+    web.imported();
+    web.run(new ImageVersionCommand.ChangeShares("web", List.of(BOLD.value()), List.of()));
+    web.run(TestName.delete("web", Optional.empty(), true));
+
+    web.imported();
+    delete("web:3", Optional.empty());
+
+    assertThat(vacantNamesOf(ACME).getFirst().deleted()).containsExactly(3, 2, 1);
+    assertThat(vacantNamesOf(BOLD).getFirst().deleted()).containsExactly(2, 1);
+  }
+
+  @Test
+  void anAccountThatHasLostItsShareLearnsNoDecision() throws IOException {
+    web.share(web.image(1, SOUTH), true);
+    web.share(web.image(1, SOUTH), false);
+
+    web.run(VersionAction.WITHDRAW, "web:1");
+    web.run(TestName.delete("web", Optional.empty(), true));
+
+    assertThat(vacantNamesOf(BOLD)).isEmpty();
+  }
+
+  @Test
+  void aVersionCountsAsDeletedOnlyWithItsLastCopyAlsoBelowTheLatest() throws IOException {
+    web.run(new ImageVersionCommand.StopReplication("web"));
+    web.imported();
+    DecisionSequenceNumber before = history(ACME).stamp();
+
+    delete("web:1", Optional.of(SOUTH));
+    assertThat(vacantNamesOf(ACME)).isEmpty();
+
+    delete("web:1", Optional.of(NORTH));
+    assertThat(vacantNamesOf(ACME).getFirst().deleted()).containsExactly(1);
+    assertThat(vacantNamesOf(ACME).getFirst().stamp()).isGreaterThan(before);
+  }
+
+  @Test
+  void aRegionWithoutTheLatestVersionGoesBackWhenItsNewestIsDeleted() {
+    web.imported();
+    web.run(new ImageVersionCommand.StopReplication("web"));
+    web.imported();
+
+    assertThat(decided(() -> delete("web:2", Optional.empty())).hasTakenBack(2)).isTrue();
+  }
+
+  @Test
+  void aSiteLearnsNothingOfANameThatItNeverHad() throws IOException {
+    web.imported(ACME, web.request("db", Optional.empty(), Optional.empty(), Optional.empty()));
+
+    web.run(VersionAction.WITHDRAW, "db:1");
+    delete("db:1", Optional.empty());
+
+    assertThat(vacantNamesOf(ACME)).isEmpty();
   }
 
   @Test

@@ -181,7 +181,11 @@ public final class HostAuthorizer {
   public SiteImages find(HostAccessKey accessKey, ImageSelector selector) {
     Rights rights = requireRights(accessKey);
     return new SiteImages(
-        rights.view().find(rights.key(), selector), rights.key().transfer(), offlineStatus());
+        rights.view().find(rights.key(), selector),
+        rights.key().transfer(),
+        offlineStatus(),
+        Optional.of(rights.view().findVacantNames(rights.key(), selector))
+            .filter(names -> !names.isEmpty()));
   }
 
   /**

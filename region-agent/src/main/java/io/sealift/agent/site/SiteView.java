@@ -11,6 +11,7 @@ import io.sealift.protocol.message.SignedRevocations;
 import io.sealift.protocol.view.HostAccessKey;
 import io.sealift.protocol.view.HostApi.ImageSelector;
 import io.sealift.protocol.view.SignedImage;
+import io.sealift.protocol.view.SignedVacantName;
 import io.sealift.protocol.view.ViewMessage.ViewHead;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -90,6 +91,17 @@ final class SiteView {
         .filter(image -> selector.imageId().map(image.ids()::contains).orElse(true))
         .filter(image -> image.isVisibleTo(key))
         .map(image -> image.text().image())
+        .toList();
+  }
+
+  List<SignedVacantName> findVacantNames(HostAccessKey key, ImageSelector selector) {
+    return pages.values().stream()
+        .filter(_ -> selector.imageId().isEmpty())
+        .flatMap(indexedPage -> indexedPage.page().vacantNames().orElse(List.of()).stream())
+        .filter(entry -> selector.name().map(entry.name()::equals).orElse(true))
+        .filter(entry ->
+            entry.readers().contains(key.account()) && key.covers(entry.owner(), entry.name()))
+        .map(entry -> entry.signed())
         .toList();
   }
 

@@ -161,13 +161,13 @@ final class FollowSession implements PatternPass.Effects {
 
   @Override
   @SuppressWarnings("try") // The lock only has to be held.
-  public void removeIncompleteTemplates(ImageFollowConfig entry)
+  public void cleanUp(ImageFollowConfig entry)
       throws IOException, InterruptedException, CommandFailure {
     TemplateDiskCache cache = TemplateDiskCache.create(paths.workDirectory(entry), entry);
     try (FileChannel unusedLock = cache.lock()) {
-      var _ =
-          new TemplateReconciler(cache, platform(entry), Optional.empty(), messages)
-              .completeTemplates();
+      var reconciler = new TemplateReconciler(cache, platform(entry), Optional.empty(), messages);
+      var guard = new RollbackGuard(paths.rollbackStateFile(entry), entry, false, messages);
+      var _ = reconciler.removeEnded(catalog.get(), reconciler.completeTemplates(), guard);
     }
   }
 

@@ -307,12 +307,14 @@ public final class ImageFollowCommand extends ClientCommand {
 
   private void printState(ImageFollowConfig config, HostReport report) {
     commandOutput.line(
-        "%s in %s is %s:%d"
+        "%s in %s is %s"
             .formatted(
                 config.name(),
                 config.destination(),
-                config.image(),
-                report.version().orElseThrow()));
+                report
+                    .version()
+                    .map(version -> config.image() + ":" + version)
+                    .orElse("not offered, because its last version is withdrawn or deleted")));
   }
 
   /**

@@ -28,6 +28,7 @@ import io.sealift.protocol.api.Remedy;
 import io.sealift.protocol.api.SignatureJson;
 import io.sealift.protocol.message.TextSanitizer;
 import io.sealift.protocol.view.SiteImage;
+import io.sealift.protocol.view.VacantName;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -204,7 +205,7 @@ public record ImageFollowUpdater(
     return CommandFailure.refused(String.valueOf(e.getMessage()), e)
         .with(
             Remedy.of(
-                "only if the head office lists the offered version as the latest, on the host",
+                "only if the head office shows the same as the site, on the host",
                 "image follow",
                 arguments));
   }
@@ -256,7 +257,7 @@ public record ImageFollowUpdater(
 
   /**
    * Returns a change token for the latest version, like an ETag. The token changes with each
-   * release, rollback and new signature. Empty if the site offers no version.
+   * release, rollback, deletion and new signature. Empty if the site knows no decision.
    */
   private Optional<String> latestChangeToken() throws InterruptedException {
     try {
@@ -274,11 +275,17 @@ public record ImageFollowUpdater(
     Optional<ImagePattern> pattern = ImagePattern.parse(image);
     if (pattern.isPresent()) {
       List<String> tokens =
-          pattern.get().namesIn(catalog).stream()
+          Stream.concat(
+                  pattern.get().namesIn(catalog).stream(), pattern.get().vacantNamesIn(catalog))
+              .distinct()
               .sorted()
               .map(name -> name + changeToken(catalog, name).orElse(""))
               .toList();
       return Optional.of(Hashes.sha256Hex(ApiJson.line(tokens).getBytes(StandardCharsets.UTF_8)));
+    }
+    Optional<VacantName> vacant = catalog.findVacant(image);
+    if (vacant.isPresent()) {
+      return vacant.map(ApiJson::line);
     }
     try {
       SiteImage latest = catalog.find(image);

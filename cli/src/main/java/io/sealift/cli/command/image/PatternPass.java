@@ -5,7 +5,6 @@ import io.sealift.client.follow.ImageFollowConfig;
 import io.sealift.client.follow.LastFollowResult;
 import io.sealift.client.follow.PatternState;
 import io.sealift.client.follow.RollbackGuard;
-import io.sealift.client.follow.TemplateDiskCache;
 import io.sealift.client.follow.UnfitImageException;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
@@ -29,6 +28,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * One pass of {@code image follow} for a pattern: runs the pass of each matching name, one after
@@ -54,9 +54,8 @@ final class PatternPass {
     boolean hasTemplates(ImageFollowConfig entry)
         throws IOException, InterruptedException, CommandFailure;
 
-    /** Removes a name's incomplete templates, such as versions with deleted files. */
-    void removeIncompleteTemplates(ImageFollowConfig entry)
-        throws IOException, InterruptedException, CommandFailure;
+    /** Removes the incomplete, withdrawn and deleted templates of a name that has left the site. */
+    void cleanUp(ImageFollowConfig entry) throws IOException, InterruptedException, CommandFailure;
 
     /** Makes the head office forget this host's report about a name, if it has one. */
     void removeReport(HostReport report) throws IOException, InterruptedException;
@@ -151,7 +150,9 @@ final class PatternPass {
                     "%d of %d names have failed: %s"
                         .formatted(
                             failures.size(),
-                            names.size(),
+                            Stream.concat(names.stream(), failures.keySet().stream())
+                                .distinct()
+                                .count(),
                             ShortList.of(List.copyOf(failures.keySet()))))));
   }
 
@@ -212,8 +213,8 @@ final class PatternPass {
   }
 
   /**
-   * Deletes the cached disks and the reports of the names that have left the site. Their templates
-   * stay, and so do their rollback guards: a site must not reset a guard by hiding its name.
+   * Deletes the reports of the names that have left the site. Their rollback guards stay, because a
+   * site must not reset a guard by hiding its name.
    */
   private void releaseNamesOutside(List<String> names) throws InterruptedException, CommandFailure {
     Set<String> departed = new TreeSet<>(takenNames);
@@ -229,10 +230,10 @@ final class PatternPass {
           takenNames.remove(image); // The other entry has taken over its files and its report.
         } else if (result.isPresent()) {
           Path directory = paths.workDirectory(entry.orElseThrow());
-          new TemplateDiskCache(directory, entry.get()).prune(0);
+
           effects.removeReport(result.get().report());
           LastFollowResult.delete(directory);
-          messages.accept("%s is no longer followed; its templates stay".formatted(image));
+          messages.accept("%s has left the site, and is no longer followed".formatted(image));
         } else if (skipped.containsKey(image)
             && skipped.get(image).result().reportedAt().isPresent()) {
           effects.removeReport(skipped.get(image).result().report());
@@ -245,14 +246,15 @@ final class PatternPass {
     }
   }
 
-  /** No pass runs for a name that has left the site, so nothing else would free this space. */
+  /** No pass runs for a name that has left the site, so nothing else would act on its deletion. */
   private void cleanUpNamesOutside(List<String> names) throws InterruptedException {
     for (String image : takenNames) {
       try {
         if (!names.contains(image) && !isOverridden(image)) {
-          effects.removeIncompleteTemplates(pattern.forImage(image).orElseThrow());
+          effects.cleanUp(pattern.forImage(image).orElseThrow());
         }
       } catch (IOException | CommandFailure e) {
+        failures.put(image, CommandErrorHandler.exitCode(e));
         messages.warn(image + ": " + CommandErrorHandler.message(e));
       }
     }
@@ -267,7 +269,9 @@ final class PatternPass {
               .filter(entry -> entry.isUnfit() && entry.result().wanted().equals(token))
               .map(entry -> entry.result().report().error().orElse(image));
       // A name without a token has no released version yet.
-      if (token.isEmpty() || (knownUnfitReason.isPresent() && host.byTimer())) {
+      if (token.isEmpty()
+          || effects.catalog().findVacant(image).isPresent()
+          || (knownUnfitReason.isPresent() && host.byTimer())) {
         return;
       }
       if (knownUnfitReason.isPresent()) {

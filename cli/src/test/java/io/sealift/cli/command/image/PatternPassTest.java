@@ -91,7 +91,7 @@ final class PatternPassTest {
     }
 
     @Override
-    public void removeIncompleteTemplates(ImageFollowConfig entry) {
+    public void cleanUp(ImageFollowConfig entry) {
       cleanedNames.add(entry.image());
     }
 
@@ -184,14 +184,14 @@ final class PatternPassTest {
   }
 
   @Test
-  void aNameThatLeavesTheSiteLosesItsDisksAndItsReportButNotItsRollbackGuard() throws Exception {
+  void aNameThatLeavesTheSiteLosesItsReportButNotItsDisksOrItsRollbackGuard() throws Exception {
     pass("till-1", "till-2");
     Path guard = Files.createFile(paths.rollbackStateFile(entry("till-1", "till-1")));
 
     assertThat(pass("till-2").failure()).isEmpty();
 
     assertThat(effects.reports).containsOnlyKeys("till-2");
-    assertThat(cacheOf("till-1")).isEmptyDirectory();
+    assertThat(cacheOf("till-1").resolve("till-1.qcow2")).exists();
     assertThat(guard).exists();
     assertThat(effects.cleanedNames).containsExactly("till-1");
   }

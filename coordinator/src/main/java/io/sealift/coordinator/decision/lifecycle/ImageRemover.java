@@ -8,6 +8,7 @@ import io.sealift.coordinator.state.ExtendedImageAttributes;
 import io.sealift.coordinator.state.Hold;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.VersionId;
+import io.sealift.coordinator.state.Share;
 import io.sealift.model.ImageId;
 import io.sealift.model.SnapshotId;
 import io.sealift.protocol.api.Build;
@@ -29,14 +30,23 @@ public record ImageRemover(DecisionContext context) implements Decider {
     boolean leavesNothing =
         image.status() == ImageStatus.AVAILABLE
             && DeletionValidator.exclusiveSnapshots(state(), image).containsAll(image.snapshots());
+    List<Share> shares = List.copyOf(state().shares().of(image));
     delete(
         image,
         CatalogCommand.SnapshotRetention.DELETE,
         leavesNothing ? changes()::removeKeepingTickets : changes()::remove);
+    new DeletionLog(context).recordExpiry(image, shares);
   }
 
   public void delete(Image image, CatalogCommand.SnapshotRetention retention) {
+    List<Share> shares = List.copyOf(state().shares().of(image));
     delete(image, retention, changes()::remove);
+    new DeletionLog(context).recordDeletion(image, shares);
+  }
+
+  /** Deletes a failed or lost image that a new one replaces. Hosts keep its version meanwhile. */
+  void replace(Image image) {
+    delete(image, CatalogCommand.SnapshotRetention.DELETE, changes()::remove);
   }
 
   private void delete(

@@ -1,6 +1,5 @@
 package io.sealift.coordinator.decision.lifecycle;
 
-import io.sealift.coordinator.command.CatalogCommand;
 import io.sealift.coordinator.decision.batch.DecisionContext;
 import io.sealift.coordinator.policy.CopyPlan;
 import io.sealift.coordinator.policy.RequestFieldValidator;
@@ -214,7 +213,7 @@ public record JobFactory(DecisionContext context) implements Decider {
    */
   void replace(Image oldImage) {
     if (Hold.on(state(), oldImage.imageId()).isEmpty()) {
-      new ImageRemover(context).delete(oldImage, CatalogCommand.SnapshotRetention.DELETE);
+      new ImageRemover(context).replace(oldImage);
     }
   }
 

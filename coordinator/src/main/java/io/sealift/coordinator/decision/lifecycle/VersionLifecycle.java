@@ -218,7 +218,8 @@ public record VersionLifecycle(DecisionContext context) implements Decider {
                   .rule()
                   .filter(rule -> !isEmpty || (!image.isFinished() && !rule.trust().isEmpty())),
               record.withdrawn(),
-              record.decided());
+              record.decided(),
+              record.deletions());
       if (!updatedRecord.equals(record)) {
         changes().put(updatedRecord);
       }

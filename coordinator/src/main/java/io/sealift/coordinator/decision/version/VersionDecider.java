@@ -251,8 +251,8 @@ public record VersionDecider(
         new Build(digest, Optional.empty(), Optional.empty(), Optional.empty());
     changes()
         .put(
-            new ImageNameRecord(
-                    versions.id(), id.number(), record.rule(), record.withdrawn(), record.decided())
+            record
+                .withDeletedUpTo(id.number())
                 .withWithdrawn(
                     id.number(), Stream.concat(Stream.of(buildWithoutBootFacts), builds)));
     new RevocationLog(context).recordVersion(id, true);

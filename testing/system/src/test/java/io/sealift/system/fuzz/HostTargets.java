@@ -162,6 +162,7 @@ final class HostTargets {
   /** Whoever takes the head office can sign any text. */
   private static SiteImage image(byte[] input) throws IOException {
     SiteImage image = ApiJson.decode(input, SiteImage.class);
-    return new SiteImageCatalog(NORTH, TestViews.ACME, List.of(image)).find("acme/web:1");
+    return new SiteImageCatalog(NORTH, TestViews.ACME, List.of(image), List.of())
+        .find("acme/web:1");
   }
 }

@@ -363,6 +363,37 @@ class FollowIT {
   }
 
   @Test
+  @Order(6)
+  void aWithdrawnOrDeletedLastVersionIsNoLongerOffered() {
+    machine.run(
+        "head -c 1M /dev/urandom >bad.raw; sealift image import bad.raw --region north --wait");
+
+    platforms.forEach(platform -> on(platform, followBad(platform), "disk bad"));
+
+    for (String decision :
+        List.of("withdraw bad:1", "release bad:1", "delete bad --all-versions")) {
+      boolean isOffered = decision.startsWith("release");
+
+      machine.run("sealift image " + decision);
+      for (HostPlatform platform : platforms) {
+        on(
+            platform,
+            followBad(platform),
+            "rm -f got.qcow2",
+            "(disk bad) || true",
+            "test %s -s got.qcow2".formatted(isOffered ? "" : "!"));
+      }
+      assertThat(host("find .cache/sealift/follow -name 'bad*.qcow2'").isBlank())
+          .isEqualTo(!isOffered);
+    }
+    on(HostPlatform.INCUS, "disk web");
+  }
+
+  private static String followBad(HostPlatform platform) {
+    return follow(platform).replace("web", "bad") + " --region north --once";
+  }
+
+  @Test
   @Order(8)
   void stopEndsOneEntryAndKeepsItsTemplates() {
     assertThat(host("! sealift image follow web --stop 2>&1")).contains("entries for web");

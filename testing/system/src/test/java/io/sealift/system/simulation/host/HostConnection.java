@@ -83,7 +83,7 @@ final class HostConnection implements ImageFollowUpdater.Cluster {
             .orElseThrow(() -> new IOException("the site is unknown"));
     var choice = new HostApi.ImageSelector(Optional.of(host.image()), Optional.empty());
     return SiteImageCatalog.verify(
-        saved, known.session().accountId(), site.findImages(login, host.region(), choice).images());
+        saved, known.session().accountId(), site.findImages(login, host.region(), choice));
   }
 
   @Override

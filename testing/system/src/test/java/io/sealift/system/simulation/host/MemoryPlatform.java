@@ -19,6 +19,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BiConsumer;
+import java.util.function.IntConsumer;
 
 /**
  * A hypervisor in memory. As on Proxmox, a change takes several steps, and a fault can come between
@@ -35,6 +36,7 @@ public final class MemoryPlatform implements VmTemplatePlatform {
   private final Map<String, Template> templates = new LinkedHashMap<>();
   private final Map<String, byte[]> disks = new HashMap<>();
   private BiConsumer<Integer, byte[]> observer = (version, disk) -> {};
+  private IntConsumer removalObserver = version -> {};
   private Fault fault = Fault.ERROR;
   private double faultPercent;
   private boolean isFull;
@@ -58,6 +60,11 @@ public final class MemoryPlatform implements VmTemplatePlatform {
   /** Passes on the version and the disk of each template that becomes current. */
   public void observe(BiConsumer<Integer, byte[]> next) {
     observer = observer.andThen(next);
+  }
+
+  /** Passes on each version that loses the name without a successor. */
+  public void observeRemovals(IntConsumer next) {
+    removalObserver = removalObserver.andThen(next);
   }
 
   /** Counts the changes that a fault has ended midway. */
@@ -122,6 +129,14 @@ public final class MemoryPlatform implements VmTemplatePlatform {
     }
     templates.put(wanted.id(), new Template(wanted.id(), wanted.tag(), true, true));
     observer.accept(wanted.tag().version(), Objects.requireNonNull(disks.get(wanted.id())));
+    step();
+  }
+
+  @Override
+  public void removeName(Template current) throws IOException, InterruptedException {
+    step();
+    removalObserver.accept(current.tag().version());
+    templates.put(current.id(), new Template(current.id(), current.tag(), true, false));
     step();
   }
 

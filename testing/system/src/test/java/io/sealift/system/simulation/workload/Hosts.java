@@ -49,6 +49,11 @@ final class Hosts implements Feature {
     histories.put(host, history);
     world.hosts().add(host);
     host.platform().observe((version, disk) -> checkTemplate(host, history, version, disk));
+    host.platform()
+        .observeRemovals(version ->
+            assertThat(history.takenBack)
+                .as("%s stops offering %d only after a decision", host, version)
+                .contains(version));
     host.start();
   }
 
