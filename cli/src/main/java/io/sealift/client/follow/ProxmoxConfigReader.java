@@ -84,11 +84,8 @@ record ProxmoxConfigReader(Path root) {
         .findFirst();
   }
 
-  boolean hasPool(String name) throws IOException {
-    return read(root.resolve("user.cfg"))
-        .orElse("")
-        .lines()
-        .anyMatch(line -> line.startsWith("pool:" + name + ":"));
+  List<String> pools() throws IOException {
+    return read(root.resolve("user.cfg")).stream().flatMap(String::lines).filter(line -> line.startsWith("pool:")).map(line -> line.split(":", -1)[1]).toList();
   }
 
   /**

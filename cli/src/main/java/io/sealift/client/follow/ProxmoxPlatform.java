@@ -357,10 +357,8 @@ record ProxmoxPlatform(
         InheritedSettings.read(runner.directory()).filter(_ -> others.isEmpty());
     if (waiting.isPresent()) {
       tags.addAll(waiting.get().labels());
-      Optional<String> formerPool = waiting.get().access();
-      if (pool.isEmpty() && formerPool.isPresent() && configReader.hasPool(formerPool.get())) {
-        pool = formerPool;
-      }
+      // The pool may have been deleted while it was empty.
+      pool = pool.isPresent() ? pool : waiting.get().access().filter(configReader.pools()::contains);
     }
     if (pool.isPresent() && !pool.equals(configReader.pool(targetVm.id()))) {
       runner.run(

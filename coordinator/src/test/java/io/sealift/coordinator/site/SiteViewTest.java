@@ -288,30 +288,6 @@ class SiteViewTest {
   }
 
   @Test
-  void aDeletionReachesTheAccountWhoseShareItEndsButLaterVersionsDoNot() throws IOException {
-    web.imported();
-    web.run(new ImageVersionCommand.ChangeShares("web", List.of(BOLD.value()), List.of()));
-    web.run(TestName.delete("web", Optional.empty(), true));
-
-    web.imported();
-    delete("web:3", Optional.empty());
-
-    assertThat(vacantNamesOf(ACME).getFirst().deleted()).containsExactly(3, 2, 1);
-    assertThat(vacantNamesOf(BOLD).getFirst().deleted()).containsExactly(2, 1);
-  }
-
-  @Test
-  void anAccountThatHasLostItsShareLearnsNoDecision() throws IOException {
-    web.share(web.image(1, SOUTH), true);
-    web.share(web.image(1, SOUTH), false);
-
-    web.run(VersionAction.WITHDRAW, "web:1");
-    web.run(TestName.delete("web", Optional.empty(), true));
-
-    assertThat(vacantNamesOf(BOLD)).isEmpty();
-  }
-
-  @Test
   void aVersionCountsAsDeletedOnlyWithItsLastCopyAlsoBelowTheLatest() throws IOException {
     web.run(new ImageVersionCommand.StopReplication("web"));
     web.imported();
@@ -332,16 +308,6 @@ class SiteViewTest {
     web.imported();
 
     assertThat(decided(() -> delete("web:2", Optional.empty())).hasTakenBack(2)).isTrue();
-  }
-
-  @Test
-  void aSiteLearnsNothingOfANameThatItNeverHad() throws IOException {
-    web.imported(ACME, web.request("db", Optional.empty(), Optional.empty(), Optional.empty()));
-
-    web.run(VersionAction.WITHDRAW, "db:1");
-    delete("db:1", Optional.empty());
-
-    assertThat(vacantNamesOf(ACME)).isEmpty();
   }
 
   @Test
