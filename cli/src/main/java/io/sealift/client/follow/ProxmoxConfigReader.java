@@ -85,7 +85,11 @@ record ProxmoxConfigReader(Path root) {
   }
 
   List<String> pools() throws IOException {
-    return read(root.resolve("user.cfg")).stream().flatMap(String::lines).filter(line -> line.startsWith("pool:")).map(line -> line.split(":", -1)[1]).toList();
+    return read(root.resolve("user.cfg")).stream()
+        .flatMap(String::lines)
+        .filter(line -> line.startsWith("pool:"))
+        .map(line -> line.split(":", -1)[1])
+        .toList();
   }
 
   /**

@@ -358,7 +358,8 @@ record ProxmoxPlatform(
     if (waiting.isPresent()) {
       tags.addAll(waiting.get().labels());
       // The pool may have been deleted while it was empty.
-      pool = pool.isPresent() ? pool : waiting.get().access().filter(configReader.pools()::contains);
+      pool =
+          pool.isPresent() ? pool : waiting.get().access().filter(configReader.pools()::contains);
     }
     if (pool.isPresent() && !pool.equals(configReader.pool(targetVm.id()))) {
       runner.run(

@@ -56,7 +56,8 @@ class WithdrawnTemplatesIT {
   }
 
   private List<String> plainDisks() throws IOException {
-    try (Stream<Path> offered = Files.walk(images); Stream<Path> cached = Files.walk(host.home())) {
+    try (Stream<Path> offered = Files.walk(images);
+        Stream<Path> cached = Files.walk(host.home())) {
       return Stream.concat(offered, cached)
           .map(file -> String.valueOf(file.getFileName()))
           .filter(name -> name.endsWith(".qcow2"))
