@@ -243,7 +243,7 @@ class SiteViewTest {
     assertThat(history(ACME).stamp()).isEqualTo(before);
     assertThat(history(ACME).hasTakenBack(3)).isFalse();
 
-    assertThat(decided(() -> delete("web:3", Optional.of(NORTH))).hasTakenBack(3)).isTrue();
+    assertThat(decided(() -> delete("web:3", Optional.empty())).hasTakenBack(3)).isTrue();
   }
 
   @Test
