@@ -27,7 +27,6 @@ nav:
   - Publishing images:
       - docs/guides/files.md
       - docs/guides/versions.md
-      - docs/explanations/life-of-a-version.md
       - docs/guides/from-ci.md
       - docs/guides/templates.md
       - docs/guides/start-a-vm.md
@@ -91,7 +90,6 @@ nav:
       - docs/reference/container-images.md
       - docs/reference/threat-model.md
       - docs/reference/transfer.md
-      - docs/reference/versions.md
       - docs/reference/image-server.md
   - Development:
       - CONTRIBUTING.md

@@ -63,7 +63,7 @@ class TaskPagesIT {
         commands("guides/versions.md", "Rollback").stream()
             .map(line -> line.replace("web:8", "web:2"))
             .toList());
-    user.run(commands("reference/versions.md", "Replication rules"));
+    user.run(commands("guides/versions.md", "Replication rules"));
 
     new Terminal(directory, user.environment()).assertExportIsSame("web", "west", second);
   }

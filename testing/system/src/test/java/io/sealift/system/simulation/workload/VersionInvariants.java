@@ -31,7 +31,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks releases, rollbacks and retention against {@code docs/reference/versions.md}. It measures
+ * Checks releases, rollbacks and retention against {@code docs/guides/versions.md}. It measures
  * with the true time, so a wrong clock excuses nothing.
  *
  * <p>One transaction can contain several decisions. So a condition counts if it holds before or
