@@ -178,6 +178,7 @@ record CommandDecider(DecisionContext context) implements Decider {
       }
       case Command.ConfirmRestore confirm -> {
         String restoredAt = new RestoreDecider(context).confirm(account, confirm);
+        versionLifecycle().holdImportsOfSuspendedKeys();
         // Rules release nothing until the confirmation, so apply them in its transaction. Otherwise
         // sites would briefly go back to the version that was the latest in the backup.
         for (ImageNameId nameId : List.copyOf(state().names().withRules())) {

@@ -20,7 +20,12 @@ import java.util.concurrent.CopyOnWriteArrayList;
 
 /** Decides as a test has told it to, on a thread of its own, and remembers what it was sent. */
 public final class FakeEngine implements CommandSender {
-  public record Sent(AccountId account, Command command, TraceParent trace, String thread) {}
+  public record Sent(
+      AccountId account,
+      Command command,
+      TraceParent trace,
+      String thread,
+      Conditions conditions) {}
 
   @FunctionalInterface
   public interface Decision {
@@ -83,7 +88,7 @@ public final class FakeEngine implements CommandSender {
       Command command,
       Optional<String> accessKeyId,
       Conditions conditions) {
-    sent.add(new Sent(account, command, trace, Thread.currentThread().getName()));
+    sent.add(new Sent(account, command, trace, Thread.currentThread().getName(), conditions));
     return CompletableFuture.supplyAsync(
         () -> {
           try {

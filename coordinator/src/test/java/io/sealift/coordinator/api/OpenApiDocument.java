@@ -45,6 +45,9 @@ final class OpenApiDocument {
     if (operation.isEmpty()) {
       return Set.of();
     }
+    if (target.contains("dryRun=true") && reply.status() == 200) {
+      return problems(ROOT.at("/components/parameters/DryRun/x-answer"), reply.json());
+    }
     JsonNode answer = operation.get().path("responses").path(String.valueOf(reply.status()));
     if (answer.has("$ref")) {
       answer = ROOT.at(answer.path("$ref").asText().substring(1));

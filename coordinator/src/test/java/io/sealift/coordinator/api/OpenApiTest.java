@@ -146,7 +146,7 @@ final class OpenApiTest {
     Set<String> used = new TreeSet<>();
     OpenApiDocument.ROOT.findValues("$ref").forEach(ref -> used.add(ref.asText()));
     Set<String> there = new TreeSet<>();
-    for (String kind : List.of("schemas", "responses")) {
+    for (String kind : List.of("schemas", "responses", "parameters")) {
       OpenApiDocument.ROOT
           .at("/components/" + kind)
           .fieldNames()

@@ -67,6 +67,7 @@ class PilotCommandsTest extends WithCoordinator {
   void silenceIsAProblemOnlyAfterTheTime() {
     assertThat(run("image replicate web --release-after 4h").err())
         .contains("a host runs 'image follow' in south");
+imported("web");
     assertThat(run("status --json").out()).doesNotContain("RELEASE_HELD");
 
     json("image replicate web --release-after 0s");
@@ -74,10 +75,10 @@ class PilotCommandsTest extends WithCoordinator {
   }
 
   @Test
-  void aDryRunShowsTheRelease() {
+  void aDryRunShowsThatTheWaitingVersionStillNeedsAUser() {
     report(2, Optional.empty());
     assertThat(run("image replicate web --release-after 0s --dry-run").out())
-        .contains("would release web:2");
+        .contains("web:2 stays unreleased", "after your test").doesNotContain("its release follows");
   }
 
   @Test

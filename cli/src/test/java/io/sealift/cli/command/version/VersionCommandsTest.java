@@ -362,6 +362,6 @@ class VersionCommandsTest extends WithCoordinator {
     imported("web");
 
     assertEnded(run("image release web:2"), 4, "sealift image release web:2 --force");
-    assertEnded(run("image release web:2 --force"), 0, "not yet in west");
+    assertEnded(run("image release web:2 --force"), 0, "it is not in west");
   }
 }

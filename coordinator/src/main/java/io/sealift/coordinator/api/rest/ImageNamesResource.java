@@ -191,11 +191,22 @@ public record ImageNamesResource(ImageNameReader nameReader) {
       }
     }
     return new ReplicationPlan(
-        nameReader.json(versions, nameRecord.rule(), Integer.MAX_VALUE, call.now()),
-        copies,
+        withoutReleaseTimes(nameReader.json(versions, nameRecord.rule(), Integer.MAX_VALUE, call.now()), held), copies,
         releases,
         deletions,
         regionDeletions);
+  }
+
+  /** A dry run reads a state in which the versions that the request holds are not yet marked. */
+  private static NameJson withoutReleaseTimes(NameJson name, List<String> held) {
+    return name.withVersions(
+        name.versions().stream()
+            .map(version ->
+                held.contains(name.name() + ":" + version.version())
+                    ? version.withApproval(
+                        version.approval().map(wait -> new VersionJson.Approval(wait.since(), wait.pilots(), Optional.empty(), wait.obstacles())))
+                    : version)
+            .toList());
   }
 
   /** Removes the replication rule of a name. All images are kept, and no version is released. */

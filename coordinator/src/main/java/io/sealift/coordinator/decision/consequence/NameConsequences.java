@@ -101,9 +101,11 @@ record NameConsequences(
   }
 
   private String becomesLatest(Version version, String when) {
+    // The answer to an import says this itself, and also knows deleted versions.
     boolean isNew =
         after.versions().containsKey(version.number())
-            && !before.versions().containsKey(version.number());
+            && !before.versions().containsKey(version.number())
+            && versions.builds(version.id()).findAny().isPresent();
     Optional<Version> equal =
         isNew
             ? versions.withSameBuild(version).reversed().stream()

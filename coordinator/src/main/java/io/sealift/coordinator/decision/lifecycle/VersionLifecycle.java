@@ -13,6 +13,7 @@ import io.sealift.coordinator.state.ImageNameRecord;
 import io.sealift.coordinator.state.JournalRevision;
 import io.sealift.coordinator.state.ReplicationRule;
 import io.sealift.coordinator.state.Revocations;
+import io.sealift.coordinator.state.SuspendedRight;
 import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.Version.Status;
 import io.sealift.coordinator.state.VersionId;
@@ -297,6 +298,22 @@ public record VersionLifecycle(DecisionContext context) implements Decider {
         .find(id.number())
         .filter(version -> !version.has(Status.WITHDRAWN) && !version.has(Status.RELEASED))
         .ifPresent(version -> changes().putIfChanged(version.withHeld(Optional.of(true))));
+  }
+
+  /** A key that stays suspended after a restore may be stolen, so no rule releases its imports. */
+  public void holdImportsOfSuspendedKeys() {
+    state().names().withRules().stream()
+        .flatMap(name -> new ImageVersions(state(), name).unreleased())
+        .filter(version ->
+            version
+                .importer()
+                .map(Version.Importer::accessKeyId)
+                .map(SuspendedRight.AccessKey::key)
+                .flatMap(state()::find)
+                .isPresent())
+        .map(Version::id)
+        .toList()
+        .forEach(this::hold);
   }
 
   /**

@@ -172,7 +172,9 @@ public final class OpenApiPage {
     for (String name : List.of("DryRun", "Consequences", "IfMatch")) {
       operation.withArray("/parameters").addObject().put("$ref", "#/components/parameters/" + name);
     }
-    ObjectNode list = resolve(schemas.of(sources.type(ConsequenceList.class.getName()).asType()));
+    ObjectNode reference = schemas.of(sources.type(ConsequenceList.class.getName()).asType());
+    document.withObject("/components/parameters/DryRun").set("x-answer", reference);
+    ObjectNode list = resolve(reference);
     List<JsonNode> answers = new ArrayList<>(operation.path("responses").findValues("schema"));
     answers.add(schemas.of(sources.type(ErrorJson.class.getName()).asType()));
     ObjectNode fields = list.withObjectProperty("properties").deepCopy();

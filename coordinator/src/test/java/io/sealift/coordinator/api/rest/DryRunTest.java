@@ -64,7 +64,7 @@ final class DryRunTest extends WithApi {
             "estimatedSeconds":4,"estimatedFullSeconds":14,"storeFreeBytes":50,\
             "keyCheck":"UNANSWERED","route":[]}]}\
             """);
-    assertThat(api.engine.sent()).isEmpty();
+    assertThat(api.engine.sent()).allMatch(sent -> sent.conditions().dryRun());
   }
 
   @Test

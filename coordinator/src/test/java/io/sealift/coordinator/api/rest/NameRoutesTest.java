@@ -13,6 +13,8 @@ import io.sealift.coordinator.api.DecidingEngine;
 import io.sealift.coordinator.api.FakeJournal;
 import io.sealift.coordinator.api.RpcClient;
 import io.sealift.coordinator.api.WithApi;
+import io.sealift.coordinator.state.CommandOutcome;
+import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageNameId;
 import io.sealift.coordinator.state.Snapshot;
@@ -26,9 +28,12 @@ import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotId;
 import io.sealift.protocol.api.ImageStatus;
 import io.sealift.security.signature.AccessKey;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -200,11 +205,11 @@ final class NameRoutesTest extends WithApi {
 
     assertThat(plan.path("copies").toString()).isEqualTo("[{\"version\":3,\"region\":\"west\"}]");
     assertThat(plan.path("deletions").toString()).isEqualTo("[1]");
-    assertThat(api.engine.sent()).isEmpty();
+    assertThat(api.engine.sent()).allMatch(sent -> sent.conditions().dryRun());
   }
 
   @Test
-  void aDryRunNamesTheReleasesOfARuleThatIsNoLongerManualAndTheirDeletions() throws Exception {
+  void aDryRunOfARuleThatIsNoLongerManualNamesTheHeldVersionAndNoRelease() throws Exception {
     ok(post("names/replicate", "{'name':'web','targets':[{'region':'east'}],'manual':true}"));
     image(ALICE, "web", 4, EAST);
     api.cluster.put(
@@ -216,9 +221,10 @@ final class NameRoutesTest extends WithApi {
     JsonNode automatic = ok(post("names/replicate", rule.formatted(false)));
 
     assertThat(manual.path("deletions")).hasToString("[1]");
-    assertThat(automatic.path("deletions")).hasToString("[2,1]");
+    assertThat(automatic.path("deletions")).hasToString("[1]");
     assertThat(manual.path("releases")).hasToString("[]");
-    assertThat(automatic.path("releases")).hasToString("[4]");
+    assertThat(automatic.path("releases")).hasToString("[]");
+    assertThat(automatic.at("/consequences/0/text").asText()).isEqualTo("web:4 stays unreleased");
   }
 
   @Test
@@ -394,5 +400,120 @@ final class NameRoutesTest extends WithApi {
   void programsCanTellWhatIsMissing(String image, String reason) throws Exception {
     assertThat(api.get("/v1/lookup?region=west&image=" + image).json().path("reason").asText())
         .isEqualTo(reason);
+  }
+
+  private Reply postSeen(AccessKey key, String path, String singleQuoted, String revision)
+      throws Exception {
+    byte[] body = singleQuoted.replace('\'', '"').getBytes(StandardCharsets.UTF_8);
+    Map<String, String> headers = new HashMap<>(api.signed(key, "POST", "/v1/" + path, body));
+    headers.put("if-match", '"' + revision + '"');
+    return api.sendRaw("POST", "/v1/" + path, body, headers);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      textBlock =
+          """
+          POST   | versions/rollback                      | {'image':'web:3'}                 | LATEST_CHANGES
+          POST   | versions/delete                        | {'image':'web:1'}                 | LAST_COPY_GOES
+          DELETE | images/m-aliceweb2west                 | ""                                | COPY_GOES
+          POST   | shares                                 | {'image':'web','addAccounts':['bob']} | RIGHT_GRANTED
+          POST   | accounts/bob/keys/ak-bob/disable       | {}                                | RIGHT_ENDS
+          POST   | accounts/bob/keys                      | {'kafka':true}                    | RIGHT_GRANTED
+          DELETE | regions/west                           | ""                                | COPY_GOES
+          POST   | regions                                | {'region':'south'}                | ""
+          """)
+  void aDryRunListsTheConsequencesAndChangesNothing(
+      String method, String path, String body, String kind) throws Exception {
+    AccessKey key =
+        path.matches("(accounts|regions).*") ? ApiFixture.ADMIN_KEY : ApiFixture.ALICE_KEY;
+    Supplier<List<Entity>> state =
+        () ->
+            api.replica.read(ClusterState::entities).values().stream()
+                .filter(entity -> !(entity instanceof CommandOutcome))
+                .toList();
+    List<Entity> before = state.get();
+
+    JsonNode answer =
+        ok(api.send(key, method, "/v1/" + path + "?dryRun=true", body.replace('\'', '"')));
+
+    assertThat(answer.at("/consequences/0/kind").asText()).isEqualTo(kind);
+    assertThat(answer.properties())
+        .extracting(Map.Entry::getKey)
+        .containsExactly("consequences", "consequencesDigest");
+    assertThat(state.get()).isEqualTo(before);
+  }
+
+  @Test
+  void anOperationWithoutADryRunRefusesTheParameter() throws Exception {
+    assertThat(post("tokens?dryRun=true", "{}").status()).isEqualTo(400);
+    assertThat(post("versions/delete?dryRun=yes", "{'image':'web:1'}").status()).isEqualTo(400);
+  }
+
+  @Test
+  void changedConsequencesAreRefusedWithTheCurrentOnesWhoseDigestThenWorks() throws Exception {
+    String deletion = "{'image':'web:2'}";
+    String shown =
+        ok(post("versions/delete?dryRun=true", deletion)).path("consequencesDigest").asText();
+    ok(post("versions/rollback", "{'image':'web:3'}"));
+
+    Reply refused = post("versions/delete?consequences=" + shown, deletion);
+    JsonNode done =
+        ok(
+            post(
+                "versions/delete?consequences="
+                    + refused.json().path("consequencesDigest").asText(),
+                deletion));
+
+    assertThat(refused.status()).isEqualTo(412);
+    assertThat(refused.json().path("reason").asText()).isEqualTo("CONSEQUENCES_CHANGED");
+    assertThat(refused.json().at("/consequences/0/text").asText())
+        .isEqualTo("web:1 becomes the latest version in place of web:2");
+    assertThat(done.path("consequences")).isEqualTo(refused.json().path("consequences"));
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      textBlock =
+          """
+          names?name=web         | /names/0/ruleRevision   | names/replicate             | {'name':'web','allRegions':true}
+          names?name=web         | /names/0/sharesRevision | shares                      | {'image':'web','addAccounts':['bob']}
+          images/m-aliceweb1east | /tagsRevision           | images/m-aliceweb1east/tags | {'tags':{'a':'b'}}
+          regions                | /regions/0/revision     | region-settings | {'regions':['east'],'change':{'maxOfflineSeconds':600}}
+          accounts               | /accounts/1/revision    | accounts/alice/keys         | {}
+          """)
+  void aRevisionIsAcceptedOnlyUntilItsObjectChanges(
+      String list, String field, String path, String body) throws Exception {
+    AccessKey key = list.matches("accounts|regions") ? ApiFixture.ADMIN_KEY : ApiFixture.ALICE_KEY;
+    String revision = ok(api.get(key, "/v1/" + list)).at(field).asText();
+
+    ok(postSeen(key, path, body, revision));
+    Reply second = postSeen(key, path, body, revision);
+
+    assertThat(second.status()).isEqualTo(412);
+    assertThat(second.json().path("reason").asText()).isEqualTo("REVISION_CHANGED");
+    assertThat(postSeen(key, path, body, "nonsense").status()).isEqualTo(400);
+  }
+
+  @Test
+  void anEcsActionListsItsConsequencesToo() throws Exception {
+    JsonNode answer =
+        ecs(
+            ApiFixture.ALICE_KEY,
+            "ModifyImageAttribute",
+            "RegionId",
+            "east",
+            "ImageId",
+            "m-alicedb1east",
+            "ImageFamily",
+            "web");
+
+    assertThat(answer.at("/Consequences/Consequence").findValuesAsText("Text"))
+        .anyMatch(text -> text.startsWith("web:4 becomes the latest version in place of web:3"))
+        .contains("db has no latest version, so hosts stop offering it");
   }
 }

@@ -14,8 +14,10 @@ import io.sealift.coordinator.command.ImageVersionCommand.VersionAction;
 import io.sealift.coordinator.command.RegionCommand;
 import io.sealift.coordinator.decision.TestName;
 import io.sealift.coordinator.decision.TestRule;
+import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.CommandOutcome;
 import io.sealift.coordinator.state.TargetCopy;
+import io.sealift.coordinator.state.Version;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.api.Consequence;
 import io.sealift.protocol.api.HostReportApi;
@@ -204,6 +206,32 @@ class ReleaseGuardTest {
                   empty())));
     }
 
+    assertOnlyAUserReleases();
+  }
+
+  @Test
+  void confirmingARestoreDoesNotReleaseTheImportOfAKeyThatStaysSuspended() {
+    Account account =
+        web.cluster
+            .state
+            .account(ACME)
+            .orElseThrow()
+            .withAccessKeys(List.of(new Account.StoredAccessKey("ak-ci", "sealed", true)));
+    web.cluster.state.apply(account.key(), account);
+    secondVersionWaitsForTheWest();
+    Version imported =
+        web.version(2).withImporter(Optional.of(new Version.Importer("ak-ci", true)));
+    web.cluster.state.apply(imported.key(), imported);
+    web.stores.backUp();
+    web.stores.restore();
+    web.recover(WEST);
+
+    web.cluster.done(
+        Account.FIRST_ADMINISTRATOR,
+        new Command.ConfirmRestore(List.of(), empty(), Optional.of(List.of("regions"))));
+    web.work();
+
+    assertThat(web.availableIn(WEST)).contains(2);
     assertOnlyAUserReleases();
   }
 }
