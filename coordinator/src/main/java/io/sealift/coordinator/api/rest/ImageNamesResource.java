@@ -1,5 +1,6 @@
 package io.sealift.coordinator.api.rest;
 
+import io.sealift.protocol.api.VersionJson;
 import io.sealift.coordinator.account.AccessKeyRestrictions;
 import io.sealift.coordinator.account.CallerIdentity;
 import io.sealift.coordinator.command.CatalogCommand.SnapshotRetention;

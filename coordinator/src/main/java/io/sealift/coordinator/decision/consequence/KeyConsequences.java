@@ -5,6 +5,7 @@ import io.sealift.coordinator.policy.retention.KeyDependents;
 import io.sealift.coordinator.state.Hold;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Operation;
+import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.ShortList;
 import io.sealift.protocol.api.Consequence;
@@ -15,6 +16,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.ZoneOffset;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -24,20 +26,13 @@ import java.util.stream.Stream;
  */
 record KeyConsequences(ClusterState state, KeyDescription key, Instant now) {
   List<Consequence> of(Operation.KeyChange change) {
-    boolean isEnabled = key.state() == KeyState.ENABLED;
-    return switch (change.action()) {
-      case DISABLE -> isEnabled ? List.of(unusable()) : List.of();
-      case ENABLE -> isEnabled ? List.of() : List.of(usable());
-      case SCHEDULE_DELETION ->
-          isEnabled ? List.of(deleted(change), unusable()) : List.of(deleted(change));
-      case CANCEL_DELETION ->
-          key.state() == KeyState.PENDING_DELETION
-                  && (change.enable().orElse(false)
-                      || key.stateWithoutDeletion() == KeyState.ENABLED)
-              ? List.of(usable())
-              : List.of();
-      default -> List.of();
-    };
+    List<Consequence> list = new ArrayList<>();
+    boolean isEnabled = change.stateAfter(key) == KeyState.ENABLED;
+    if (isEnabled != (key.state() == KeyState.ENABLED)) {
+      list.add(isEnabled ? usable() : unusable());
+    }
+    change.deletionDays().ifPresent(_ -> list.add(deleted(change)));
+    return list;
   }
 
   private KeyDependents dependents() {
@@ -49,7 +44,7 @@ record KeyConsequences(ClusterState state, KeyDescription key, Instant now) {
   }
 
   private Consequence usable() {
-    List<String> data = data(dependents().images());
+    List<String> data = data(dependents().images(), dependents().snapshotsWithoutImage());
     return Consequence.of(
         Kind.KEY_USABLE,
         key.keyId(),
@@ -57,7 +52,7 @@ record KeyConsequences(ClusterState state, KeyDescription key, Instant now) {
   }
 
   private Consequence unusable() {
-    List<String> data = data(dependents().images());
+    List<String> data = data(dependents().images(), dependents().snapshotsWithoutImage());
     return Consequence.of(
         Kind.KEY_UNUSABLE,
         key.keyId(),
@@ -71,7 +66,7 @@ record KeyConsequences(ClusterState state, KeyDescription key, Instant now) {
   private Consequence deleted(Operation.KeyChange change) {
     Instant at =
         key.deletionAt().orElse(now.plus(Duration.ofDays(change.deletionDays().orElseThrow())));
-    List<String> lost = data(dependents().onlyCopies());
+    List<String> lost = data(dependents().onlyCopies(), dependents().onlySnapshots());
     return Consequence.of(
         Kind.KEY_GOES,
         key.keyId(),
@@ -83,12 +78,10 @@ record KeyConsequences(ClusterState state, KeyDescription key, Instant now) {
                 vmDisks("never open again")));
   }
 
-  private List<String> data(List<Image> images) {
+  private static List<String> data(List<Image> images, List<Snapshot> snapshots) {
     return Stream.concat(
             images.stream().map(image -> image.version().toString()),
-            dependents().snapshotsWithoutImage().stream()
-                .map(disk -> "snapshot " + disk.snapshotId())
-                .sorted())
+            snapshots.stream().map(disk -> "snapshot " + disk.snapshotId()).sorted())
         .toList();
   }
 

@@ -422,7 +422,7 @@ final class NameRoutesTest extends WithApi {
           POST   | shares                                 | {'image':'web','addAccounts':['bob']} | RIGHT_GRANTED
           POST   | accounts/bob/keys/ak-bob/disable       | {}                                | RIGHT_ENDS
           POST   | accounts/bob/keys                      | {'kafka':true}                    | RIGHT_GRANTED
-          DELETE | regions/west                           | ""                                | COPY_GOES
+          DELETE | regions/west                           | ""                                | RIGHT_ENDS
           POST   | regions                                | {'region':'south'}                | ""
           """)
   void aDryRunListsTheConsequencesAndChangesNothing(
