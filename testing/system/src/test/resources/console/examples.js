@@ -274,6 +274,18 @@
     return found && part === 'timeline' ? timeline(found) : found;
   }
 
+  const effect = (kind, text) => ({ kind, subject: web.name, text });
+  /** The coordinator's answer to the dry run of a request without a plan. */
+  function dryRun({ pathname }, method, body) {
+    if (pathname === '/v1/versions/rollback' && location.hash.includes('osaka=KEY_DISABLED') && !body.force) {
+      const text = `web-frontend:11 has no earlier version that is complete in ${OSAKA}`;
+      return new Response(JSON.stringify({ code: 'CONFLICT', text, message: text, remedy: remedy('to withdraw it anyway', 'image withdraw', 'web-frontend:11', '--force') }), { status: 409 });
+    }
+    const consequences = pathname === '/v1/versions/rollback' ? [effect('LATEST_CHANGES', 'web-frontend:9 becomes the latest version in place of web-frontend:11')]
+      : method === 'DELETE' ? [effect('LAST_COPY_GOES', `web-frontend:12 loses its last copy, in ${FRANKFURT}`), effect('RIGHT_ENDS', 'account partner loses its share of platform/web-frontend:12')] : [];
+    return new Response(JSON.stringify({ consequences, consequencesDigest: '0'.repeat(16) }));
+  }
+
   // The bodies of the requests that change something.
   window.sent = [];
   // The addresses of all requests.
@@ -286,6 +298,7 @@
     if (address.pathname.endsWith('/events')) return new Response(new ReadableStream());
     window.asked.add(path);
     const body = options.body && JSON.parse(options.body);
+    if (address.searchParams.has('dryRun')) return dryRun(address, options.method, body);
     if (body && !body.dryRun) window.sent.push(body);
     const found = answer(address, body);
     return new Response(JSON.stringify(found || { code: 'NOT_FOUND', message: '' }), { status: found ? 200 : 404 });

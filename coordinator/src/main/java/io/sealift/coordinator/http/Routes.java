@@ -111,6 +111,15 @@ public final class Routes {
     return names;
   }
 
+  /** Like {@link #change}, but read-only callers (viewers) may use the endpoint too. */
+  public Routes changeForViewersToo(ApiRoute<?, ?> route, RouteHandler handler) {
+    int maxBodyBytes = route.method().equals("POST") ? MAX_BODY_BYTES : 0;
+    return add(
+        route,
+        new EndpointSpec(Access.SIGNED_BY_ANYBODY, maxBodyBytes, Set.of(), route.toString(), true),
+        handler);
+  }
+
   /** Adds an authenticated POST endpoint that does not change the cluster state. */
   public Routes post(ApiRoute<?, ?> route, RouteHandler handler) {
     return add(route, Access.SIGNED, MAX_BODY_BYTES, Set.of(), handler);

@@ -3,12 +3,13 @@ import { currentView } from './address.js';
 
 export class ApiFailure extends Error {
   /** `text` is the message without its `remedy`. */
-  constructor(status, code, message, { text, remedy } = {}) {
+  constructor(status, code, message, { text, remedy, reason } = {}) {
     super(message);
     this.status = status;
     this.code = code;
     this.text = text;
     this.remedy = remedy;
+    this.reason = reason;
   }
 }
 
@@ -51,9 +52,10 @@ function forAccount(path) {
 /** The parameter with which a list shows an administrator all accounts. */
 export const overseen = ({ role }) => (role === 'ADMINISTRATOR' ? { allAccounts: true } : {});
 
-async function call(method, path, body, signal) {
+async function call(method, path, body, { signal, revision } = {}) {
   const headers = { accept: 'application/json', 'x-sealift-console': sessionStorage.getItem(SECRET) || 'none' };
   if (body !== undefined) headers['content-type'] = 'application/json';
+  if (revision) headers['if-match'] = `"${revision}"`;
   let answer;
   try {
     answer = await fetch(forAccount(path), {
@@ -93,7 +95,7 @@ async function signOut() {
 
 /** Calls `told` for each server-sent event until the stream ends. EventSource cannot send the secret. */
 async function events(path, told, signal) {
-  const answer = await call('GET', path, undefined, signal);
+  const answer = await call('GET', path, undefined, { signal });
   const reader = answer.body.pipeThrough(new TextDecoderStream()).getReader();
   let rest = '';
   for (;;) {
@@ -110,10 +112,33 @@ const query = (parameters) => {
   return given.length ? '?' + new URLSearchParams(given) : '';
 };
 
+/**
+ * A request that changes the cluster. `Asking` and `perform` in parts/dialog.js send it.
+ *
+ * @typedef {object} Change
+ * @property {string} path
+ * @property {string} [method] POST by default
+ * @property {object} [body]
+ * @property {string} [account] the account for which an administrator acts
+ * @property {string} [revision] of the edited object, as the user has seen it
+ * @property {boolean} [hasPlan] whether the endpoint has its own dry run, which also returns a plan
+ * @property {(answer: object) => Promise<unknown>} [wait] ends when the accepted change has taken effect
+ */
+
+/** @param {Change} change */
+const sendChange = ({ method = 'POST', path, body = method === 'POST' ? {} : undefined, account, revision }, parameters) =>
+  send(method, path + query({ account, ...parameters }), body, { revision });
+
 export const api = {
   get: (path, parameters = {}) => send('GET', path + query(parameters)),
-  post: (path, body, parameters = {}) => send('POST', path + query(parameters), body),
-  remove: (path) => send('DELETE', path),
+  /** Only for requests that do not change the cluster's state, and so have no dry run. */
+  post: (path, body) => send('POST', path, body),
+  /** Returns the `consequences` that a change would have, and their `consequencesDigest`. */
+  preview: (change) => (change.hasPlan ? sendChange({ ...change, body: { ...change.body, dryRun: true } }) : sendChange(change, { dryRun: true })),
+  /** The coordinator refuses the change unless it has exactly the consequences of this preview. */
+  change: (change, preview) => sendChange(change, { consequences: preview.consequencesDigest }).catch((failure) => {
+    throw failure.code === 'UNREACHABLE' ? new ApiFailure(0, 'UNANSWERED', '') : failure;
+  }),
   events,
   signIn,
   signOut,
@@ -121,6 +146,13 @@ export const api = {
 
 /** Whether a failure means that the object does not exist. The API answers 400 to a malformed id. */
 export const isMissing = ({ status }) => status === 404 || status === 400;
+
+/** The first item that passes the test. Throws if somebody has deleted it. */
+export function required(items, test) {
+  const item = items.find(test);
+  if (!item) throw new ApiFailure(404, 'NOT_FOUND', '');
+  return item;
+}
 
 /** The names of all regions, sorted. */
 export const regionNames = async () => (await api.get('/v1/regions')).regions.map((each) => each.region).sort();

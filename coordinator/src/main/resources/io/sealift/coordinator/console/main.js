@@ -114,7 +114,7 @@ function Page({ view, session }) {
       <p><a href=${address('images')}>${t('nav.images')}</a></p><//></main>`;
   }
   const narrow = (changes) => go(address(page.id, view.id, { ...view.query, ...changes }), true);
-  return html`<main id="main" tabindex="-1"><${Remedies} key=${[page.id, view.id, view.query.for].join()} session=${session}>
+  return html`<main id="main" tabindex="-1"><${Remedies} place=${[page.id, view.id, view.query.for].join()} session=${session}>
     <${shown} view=${view} session=${session} mayChange=${mayChange(session)} narrow=${narrow} /><//></main>`;
 }
 

@@ -37,5 +37,5 @@ export function Design() {
     <${Part} title="Dialogs"><div class="row"><button type="button" onClick=${() => setAsking('plain')}>Ask</button> <button type="button" class="danger" onClick=${() => setAsking('danger')}>Ask before danger</button></div><//>
     <${Part} title="Nothing to show"><${Empty} title="No images yet"><p>Say what to do next:</p><${Commands} lines=${['sealift image import disk.qcow2 --region north']} /><//><//>
     ${asking && html`<${Asking} title=${asking === 'danger' ? 'Delete web in north?' : 'Change limit'} go=${asking === 'danger' ? 'Delete' : 'Save'} ready danger=${asking === 'danger' && 'The image and its snapshots are deleted for good.'}
-      onClose=${() => setAsking('')} onDo=${async () => setAsking('')}><p>What depends on it is here.</p><//>`}`;
+      onClose=${() => setAsking('')} onDone=${() => setAsking('')}><p>What depends on it is here.</p><//>`}`;
 }

@@ -24,7 +24,7 @@ public final class HoldsResource {
   public void addTo(Routes routes) {
     routes
         .postForViewersToo(ImageHoldApi.ADD_HOLD, this::addHold)
-        .deleteForViewersToo(ImageHoldApi.REMOVE_HOLD, this::removeHold);
+        .changeForViewersToo(ImageHoldApi.REMOVE_HOLD, this::removeHold);
   }
 
   /**

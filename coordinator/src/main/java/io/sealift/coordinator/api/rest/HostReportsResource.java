@@ -19,7 +19,7 @@ public record HostReportsResource(RepeatedHostReports repeatedReports) {
   public void addTo(Routes routes) {
     routes
         .postForViewersToo(HostReportApi.REPORT_HOST, this::reportHost)
-        .postForViewersToo(HostReportApi.REMOVE_HOST, this::removeHost);
+        .changeForViewersToo(HostReportApi.REMOVE_HOST, this::removeHost);
   }
 
   /** Records which version a host's VM template has, or why the host failed to update it. */

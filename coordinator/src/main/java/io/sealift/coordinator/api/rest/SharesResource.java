@@ -27,7 +27,7 @@ public final class SharesResource {
     routes
         .change(VersionApi.SHARE_IMAGE, this::shareImage)
         .change(VersionApi.CHANGE_SHARES, this::changeShares)
-        .postForViewersToo(VersionApi.DROP_SHARE, this::dropShare);
+        .changeForViewersToo(VersionApi.DROP_SHARE, this::dropShare);
   }
 
   /** Shares an image with accounts, or stops sharing it. */

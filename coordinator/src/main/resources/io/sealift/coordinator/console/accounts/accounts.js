@@ -1,9 +1,9 @@
 // Accounts and their access keys. For administrators.
 import { html, useState } from '../html.js';
-import { api } from '../api.js';
+import { api, required } from '../api.js';
 import { t } from '../texts.js';
 import { Alert, CommandBlock, CopyButton, failureText, Field, Heading, Icon, Loading, State, When } from '../parts/basics.js';
-import { Asking, Dialog } from '../parts/dialog.js';
+import { Asking, Dialog, perform } from '../parts/dialog.js';
 import { Menu } from '../parts/menu.js';
 import { usePolled } from '../parts/polled.js';
 import { Table } from '../parts/table.js';
@@ -23,20 +23,19 @@ export function Accounts() {
   const found = usePolled(() => api.get('/v1/accounts'), 'accounts', () => PAUSE);
   const close = () => setOpen(null);
   /** Runs one action at a time. */
-  const change = async (asked) => {
+  const change = async (question) => {
     if (busy) return;
     setBusy(true);
     setFailure(null);
     try {
-      await asked();
-      found.again();
+      await perform({ ...question, onDone: found.again });
     } catch (e) {
       setFailure(e);
     }
     setBusy(false);
   };
-  const create = async (path, request) => {
-    setMade(await api.post(path, request));
+  const created = (secret) => {
+    setMade(secret);
     close();
     found.again();
   };
@@ -54,52 +53,48 @@ export function Accounts() {
     ${!found.value && !problem && html`<${Loading} />`}
     ${found.value && html`<div class="section"><${Table} caption=${t('nav.accounts')} columns=${columns} rows=${found.value.accounts} rowKey=${(account) => account.accountId} /></div>
       <section class="section"><h2>${t('accounts.keys')}</h2>
-        <${Table} caption=${t('accounts.keys')} columns=${keyColumns(change, setOpen)} rowKey=${(key) => key.accessKeyId}
-          rows=${found.value.accounts.flatMap(({ accountId, accessKeys }) => accessKeys.map((key) => ({ ...key, accountId })))} /></section>
+        <${Table} caption=${t('accounts.keys')} columns=${keyColumns(change)} rowKey=${(key) => key.accessKeyId}
+          rows=${found.value.accounts.flatMap((account) => account.accessKeys.map((key) => ({ ...key, account })))} /></section>
       <${Notifications} />`}
-    ${open && open.action === 'create' && html`<${Create} onClose=${close} onCreate=${(form) => create('/v1/accounts', { accountId: form.get('accountId').trim(), role: form.get('role') })} />`}
-    ${open && open.action === 'key' && html`<${NewKey} account=${open.account} onClose=${close} onCreate=${(request) => create(keysOf(open.account), request)} />`}
-    ${open && open.path && html`<${EndKey} ...${open} onClose=${close} onDone=${() => {
-      close();
-      found.again();
-    }} />`}
+    ${open && open.action === 'create' && html`<${Create} onClose=${close} onDone=${created} />`}
+    ${open && open.action === 'key' && html`<${NewKey} account=${open.account} onClose=${close} path=${keysOf(open.account)} edited=${editedAccount(open.account)} onDone=${created} />`}
     ${made && html`<${Secret} made=${made} onClose=${() => setMade(null)} />`}`;
 }
 
 const keysOf = ({ accountId }) => `/v1/accounts/${encodeURIComponent(accountId)}/keys`;
+const editedAccount = (seen) => ({
+  seen,
+  load: async () => required((await api.get('/v1/accounts')).accounts, ({ accountId }) => accountId === seen.accountId),
+  revision: ({ revision }) => revision,
+  facts: ({ role, accessKeys }) => ({ [t('accounts.role')]: t('role.' + role),
+    ...Object.fromEntries(accessKeys.map(({ accessKeyId, enabled, scope }) => [accessKeyId, `${t(enabled ? 'state.ENABLED' : 'state.DISABLED')}, ${scopeText(scope)}`])) }),
+});
 const when = (at) => (at ? html`<${When} at=${at} />` : html`<span class="soft">${t('scope.never')}</span>`);
 
-const keyColumns = (onChange, onEnd) => [
+const keyColumns = (onChange) => [
   { id: 'name', label: t('accounts.key'), cell: (key) => html`<div class="row"><code data-access-key=${key.accessKeyId}>${key.accessKeyId}</code>${key.description && html`<span class="name cut" title=${key.description}>${key.description}</span>`}</div>` },
-  { id: 'account', label: t('accounts.account'), cell: (key) => key.accountId },
+  { id: 'account', label: t('accounts.account'), cell: (key) => key.account.accountId },
   { id: 'scope', label: t('scope'), cell: (key) => (key.kafka ? t('scope.kafka', { scope: scopeText(key.scope) }) : scopeText(key.scope)) },
   { id: 'status', label: t('images.state'), cell: (key) => (key.enabled && new Date(key.expiresAt) <= Date.now()
     ? html`<${State} state="FAILED" text=${t('scope.expired')} />`
     : html`<${State} state=${key.enabled ? 'ENABLED' : 'DISABLED'} />`) },
   { id: 'expires', label: t('scope.expires'), isLabelled: true, cell: (key) => when(key.expiresAt) },
   { id: 'used', label: t('scope.used'), isLabelled: true, cell: (key) => (Date.now() - new Date(key.lastUsedAt) < HOUR ? t('scope.used.lately') : when(key.lastUsedAt)) },
-  { id: 'actions', label: t('actions'), cell: (key) => html`<${KeyMenu} ...${key} onChange=${onChange} onEnd=${onEnd} />` },
+  { id: 'actions', label: t('actions'), cell: (key) => html`<${KeyMenu} ...${key} onChange=${onChange} />` },
 ];
 
-function KeyMenu({ accountId, accessKeyId, enabled, onChange, onEnd }) {
-  const path = `${keysOf({ accountId })}/${encodeURIComponent(accessKeyId)}`;
-  const end = (action) => ({ text: t(action), danger: true, onPress: () => onEnd({ action, path, accountId, accessKeyId }) });
+function KeyMenu({ account, accessKeyId, enabled, onChange }) {
+  const path = `${keysOf(account)}/${encodeURIComponent(accessKeyId)}`;
+  const item = (action, request, danger) => ({ text: t(action), danger, onPress: () => onChange({
+    title: t('accounts.' + action, { account: account.accountId }), go: t(action), always: danger, danger: danger && t(`accounts.${action}.what`), request, edited: editedAccount(account),
+    children: html`<p class="soft">${t('accounts.key')} <code>${accessKeyId}</code></p>` }) });
   return html`<${Menu} label=${t('actions.of', { name: accessKeyId })} items=${enabled
-    ? [end('disable')]
-    : [{ text: t('enable'), onPress: () => onChange(() => api.post(path + '/enable', {})) }, end('remove')]} />`;
+    ? [item('disable', { path: path + '/disable' }, true)]
+    : [item('enable', { path: path + '/enable' }), item('remove', { method: 'DELETE', path }, true)]} />`;
 }
 
-/** Asks before an access key is disabled or removed. */
-function EndKey({ action, path, accountId, accessKeyId, onClose, onDone }) {
-  const end = async () => {
-    await (action === 'remove' ? api.remove(path) : api.post(path + '/disable', {}));
-    onDone();
-  };
-  return html`<${Asking} title=${t('accounts.' + action, { account: accountId })} go=${t(action)} ready danger=${t(`accounts.${action}.what`)} onClose=${onClose} onDo=${end}>
-    <p class="soft">${t('accounts.key')} <code>${accessKeyId}</code></p><//>`;
-}
-
-const Create = ({ onClose, onCreate }) => html`<${Asking} title=${t('accounts.create')} go=${t('accounts.create')} ready onClose=${onClose} onDo=${onCreate}>
+const Create = ({ onClose, onDone }) => html`<${Asking} title=${t('accounts.create')} go=${t('accounts.create')} ready onClose=${onClose} onDone=${onDone}
+    request=${(form) => ({ path: '/v1/accounts', body: { accountId: form.get('accountId').trim(), role: form.get('role') } })}>
   <${Field} id="account-id" label=${t('accounts.account')}><input id="account-id" name="accountId" required autocomplete="off" /><//>
   <${Field} id="account-role" label=${t('accounts.role')}><select id="account-role" name="role">
     ${ROLES.map((role) => html`<option key=${role} value=${role}>${t('role.' + role)}</option>`)}</select><//><//>`;

@@ -20,8 +20,7 @@ export function Notifications() {
   const found = usePolled(() => api.get(PATH), 'webhooks', () => PAUSE);
   const rows = found.value?.webhooks || [];
   const close = () => setOpen(null);
-  const change = async (request) => {
-    await request;
+  const changed = () => {
     close();
     setTested({});
     found.again();
@@ -46,11 +45,11 @@ export function Notifications() {
     ${failure && html`<${Alert}>${failure.message || failureText(failure)}<//>`}
     ${tested.said && html`<${Said} said=${tested.said} />`}
     ${rows.length > 0 && html`<${Table} caption=${t('notify')} columns=${columns} rows=${rows} rowKey=${(hook) => hook.webhookId} />`}
-    ${open && !open.hook && html`<${Asking} title=${t('notify.add')} go=${t('save')} ready onClose=${close} onDo=${(form) => change(api.post(PATH, { url: form.get('url').trim(), format: form.get('format') || undefined }))}>
+    ${open && !open.hook && html`<${Asking} title=${t('notify.add')} go=${t('save')} ready onClose=${close} onDone=${changed} request=${(form) => ({ path: PATH, body: { url: form.get('url').trim(), format: form.get('format') || undefined } })}>
       <${Field} id="notify-url" label=${t('notify.url')} hint=${t('notify.url.hint')}>
         <input id="notify-url" name="url" type="url" required autocomplete="off" aria-describedby="notify-url-hint" /><//>
       <${Field} id="notify-format" label=${t('notify.format')}><select id="notify-format" name="format"><option value="">${t('notify.format.auto')}</option>
         ${Object.entries(FORMATS).map(([format, name]) => html`<option key=${format} value=${format}>${name}</option>`)}</select><//><//>`}
     ${open?.hook && html`<${Asking} title=${t('notify.remove', open.hook)} go=${t('remove')} ready danger=${t('notify.remove.what')} onClose=${close}
-      onDo=${() => change(api.remove(pathOf(open.hook)))} />`}</section>`;
+      request=${{ method: 'DELETE', path: pathOf(open.hook) }} onDone=${changed} />`}</section>`;
 }

@@ -26,7 +26,7 @@ function requestOf(form) {
   };
 }
 
-export function NewKey({ account, onClose, onCreate }) {
+export function NewKey({ account, path, edited, onClose, onDone }) {
   const [allow, setAllow] = useState('PULL');
   const [regions, setRegions] = useState([]);
   const [region, setRegion] = useState('');
@@ -37,7 +37,7 @@ export function NewKey({ account, onClose, onCreate }) {
   // A seed key must name its region and its images.
   const isNarrow = allow === 'SEED';
   const options = regions.map((name) => html`<option key=${name}>${name}</option>`);
-  return html`<${Asking} title=${t('accounts.newkey.of', { account: account.accountId })} go=${t('scope.create')} ready onClose=${onClose} onDo=${(form) => onCreate(requestOf(form))}>
+  return html`<${Asking} title=${t('accounts.newkey.of', { account: account.accountId })} go=${t('scope.create')} ready onClose=${onClose} request=${(form) => ({ path, body: requestOf(form) })} edited=${edited} onDone=${onDone}>
     <${Field} id="key-description" label=${t('scope.user')}><input id="key-description" name="description" maxlength="64" placeholder="pve1" autocomplete="off" /><//>
     <${Field} id="key-allow" label=${t('scope')} hint=${t(`scope.${allow}.what`)}><select id="key-allow" name="allow" aria-describedby="key-allow-hint" value=${allow} onChange=${(event) => setAllow(event.target.value)}>
       ${levels.map((level) => html`<option key=${level} value=${level}>${t('scope.' + level)}</option>`)}</select><//>

@@ -1,12 +1,7 @@
 // The server's check of a copy, in one line for each region.
-import { useEffect, useState } from '../html.js';
-import { api } from '../api.js';
 import { bytes, duration } from '../format.js';
 import { knows, t } from '../texts.js';
 import { failureText } from '../parts/basics.js';
-
-const PAUSE = 400;
-const AGAIN = 5000;
 
 /** The text for a problem that must be fixed before the copy. */
 function problemText(problem) {
@@ -46,38 +41,12 @@ function usualKey(region, requests, parts) {
   return !isChosen && parts.every(({ keyName }) => keyName === parts[0].keyName) ? parts[0].keyName : undefined;
 }
 
-/**
- * Checks the requests shortly after each change, and again while there is a problem, because it can be fixed elsewhere.
- * `blocks` says that the copy cannot start now.
- */
-export function useCheck(requests) {
-  const wanted = JSON.stringify(requests);
-  const [result, setResult] = useState({});
-  useEffect(() => {
-    if (requests.length === 0) return undefined;
-    let over = false;
-    let timer = 0;
-    const ask = async () => {
-      try {
-        const answers = await Promise.all(requests.map((request) => api.post('/v1/jobs', { requestToken: 'check', ...request, dryRun: true })));
-        const lines = {};
-        answers.flatMap(({ targets }) => targets).forEach((target) => (lines[target.region] ??= []).push(target));
-        Object.keys(lines).forEach((region) => (lines[region] = { ...lineOf(lines[region]), usualKey: usualKey(region, requests, lines[region]) }));
-        if (over) return;
-        setResult({ wanted, lines });
-        if (Object.values(lines).some(({ tone }) => tone === 'bad')) timer = setTimeout(ask, AGAIN);
-      } catch (failure) {
-        if (!over) setResult({ wanted, lines: {}, failure });
-      }
-    };
-    timer = setTimeout(ask, PAUSE);
-    return () => {
-      over = true;
-      clearTimeout(timer);
-    };
-  }, [wanted]);
-  if (result.wanted !== wanted) return { lines: result.lines || {}, blocks: true, text: t('plan.checking') };
-  const isBad = Object.values(result.lines).some(({ tone }) => tone === 'bad');
-  const ready = Object.values(result.lines).every(({ isPresent }) => isPresent) ? 'plan.present' : 'plan.ready';
-  return { ...result, blocks: isBad, text: isBad ? t('plan.fix') : result.failure ? '' : t(ready) };
+/** The `lines` by region for a dry run. `blocks` says that the copy cannot start now. */
+export function checkOf({ requests = [], previews = [], isStale }) {
+  const lines = {};
+  previews.flatMap(({ targets }) => targets).forEach((target) => (lines[target.region] ??= []).push(target));
+  Object.keys(lines).forEach((region) => (lines[region] = { ...lineOf(lines[region]), usualKey: usualKey(region, requests.map(({ body }) => body), lines[region]) }));
+  const blocks = Object.values(lines).some(({ tone }) => tone === 'bad');
+  const ready = Object.values(lines).every(({ isPresent }) => isPresent) ? 'plan.present' : 'plan.ready';
+  return { lines, blocks, text: isStale ? t('plan.checking') : blocks ? t('plan.fix') : previews.length > 0 && t(ready) };
 }

@@ -5,8 +5,8 @@ import { nameOf, tokens } from '../format.js';
 import { t } from '../texts.js';
 import { ownKeys } from '../keys/names.js';
 import { Alert, failureText, Loading } from '../parts/basics.js';
-import { Dialog } from '../parts/dialog.js';
-import { useCheck } from './check.js';
+import { Asking, Dialog } from '../parts/dialog.js';
+import { checkOf } from './check.js';
 import { Options } from './options.js';
 import { requestsFor } from './request.js';
 import { Targets } from './targets.js';
@@ -15,10 +15,9 @@ const NO_OPTIONS = { name: '', description: '', group: '', tags: [], days: '', t
 
 /** @param sources images, or one snapshot. `isShared`: the image belongs to another account */
 export function CopyDialog({ sources, onClose, onSubmitted }) {
-  const [wish, setWish] = useState({ regions: [], keys: {}, ...NO_OPTIONS, name: sources[0].name });
+  const [wish, setWish] = useState({ regions: [], keys: {}, ...NO_OPTIONS });
   const [found, setFound] = useState(null);
   const [failure, setFailure] = useState(null);
-  const [busy, setBusy] = useState(false);
   const tokenOf = useMemo(() => sources.map(tokens), []);
   useEffect(() => {
     Promise.all([api.get('/v1/regions'), api.get('/v1/keys'), api.get('/v1/resource-groups')]).then(([{ regions, maxTargets }, { keys }, { resourceGroups }]) => {
@@ -26,34 +25,15 @@ export function CopyDialog({ sources, onClose, onSubmitted }) {
       setFound({ regions: possible, maxTargets, keys: ownKeys(keys), groups: resourceGroups });
     }, setFailure);
   }, []);
-  const requests = requestsFor(sources, wish);
-  const check = useCheck(requests);
+  // Repeating a request repeats its token, so it starts no second copy.
+  const requests = requestsFor(sources, wish).map((body, i) => ({ path: '/v1/jobs', body: { requestToken: tokenOf[i](body), ...body }, hasPlan: true }));
   const change = (changes) => setWish((before) => ({ ...before, ...changes }));
-  const submit = async (event) => {
-    event.preventDefault();
-    if (busy || check.blocks) return;
-    setBusy(true);
-    setFailure(null);
-    try {
-      const ids = [];
-      // Repeating a request repeats its token, so it starts no second copy.
-      for (const [i, request] of requests.entries()) ids.push((await api.post('/v1/jobs', { requestToken: tokenOf[i](request), ...request })).jobId);
-      onSubmitted(ids.length === 1 ? { text: 'copy.submitted', jobId: ids[0] } : { text: 'copy.submitted.many', n: ids.length, jobs: true });
-    } catch (e) {
-      setFailure(e);
-      setBusy(false);
-    }
-  };
+  const submitted = (...jobs) => onSubmitted(jobs.length === 1 ? { text: 'copy.submitted', jobId: jobs[0].jobId } : { text: 'copy.submitted.many', n: jobs.length, jobs: true });
   const n = wish.regions.length;
   const title = sources.length > 1 ? t('copy.many', { n: sources.length }) : t(sources[0].imageId ? 'copy.of' : 'snapshots.copy.of', { name: nameOf(sources[0]) });
-  return html`<${Dialog} title=${title} wide onClose=${onClose}>
-    ${!found && html`<div>${failure ? html`<${Alert}>${failureText(failure)}<//>` : html`<${Loading} />`}</div>`}
-    ${found && html`<form onSubmit=${submit}>
-      <${Targets} sources=${sources} wish=${wish} found=${found} check=${check} onWish=${change} />
-      <${Options} sources=${sources} wish=${wish} groups=${found.groups} onWish=${change} />
-      ${(failure || check.failure) && html`<${Alert}>${failureText(failure || check.failure)}<//>`}
-      <footer><p role="status" class="hint" id="copy-state">${n === 0 ? t('copy.choose') : check.text}</p>
-        <button type="button" onClick=${onClose}>${t('dismiss')}</button>
-        <button class="primary" disabled=${busy || n === 0} aria-disabled=${check.blocks} aria-describedby="copy-state">${n === 0 ? t('copy.image') : n === 1 ? t('copy.to', { region: wish.regions[0] }) : t('copy.to.many', { n })}</button></footer>
-    </form>`}<//>`;
+  if (!found) return html`<${Dialog} title=${title} wide onClose=${onClose}><div>${failure ? html`<${Alert}>${failureText(failure)}<//>` : html`<${Loading} />`}</div><//>`;
+  return html`<${Asking} title=${title} wide go=${n === 0 ? t('copy.image') : n === 1 ? t('copy.to', { region: wish.regions[0] }) : t('copy.to.many', { n })} ready=${requests.length > 0}
+    request=${requests} blocks=${(run) => checkOf(run).blocks} status=${(run) => (n === 0 ? t('copy.choose') : checkOf(run).text)} onClose=${onClose} onDone=${submitted}>${(run) => html`
+      <${Targets} sources=${sources} wish=${wish} found=${found} check=${checkOf(run)} onWish=${change} />
+      <${Options} sources=${sources} wish=${wish} groups=${found.groups} onWish=${change} />`}<//>`;
 }

@@ -23,7 +23,7 @@ export function Options({ sources, wish, groups, onWish }) {
   };
   return html`<details class="options" onInvalidCapture=${unfold}><summary>${t('copy.options')}</summary>
     ${sources.length === 1 && html`<${Field} id="copy-name" label=${t('copy.name')} hint=${t('copy.name.hint')}>
-      <input id="copy-name" minlength="2" maxlength="128" value=${wish.name} aria-describedby="copy-name-hint" onInput=${(e) => onWish({ name: e.target.value })} />
+      <input id="copy-name" minlength="2" maxlength="128" placeholder=${sources[0].name} value=${wish.name} aria-describedby="copy-name-hint" onInput=${(e) => onWish({ name: e.target.value })} />
     <//>`}
     <${Field} id="copy-description" label=${t('copy.description')} hint=${t('copy.description.hint')}>
       <input id="copy-description" minlength="2" maxlength="256" value=${wish.description} aria-describedby="copy-description-hint" onInput=${(e) => onWish({ description: e.target.value })} />

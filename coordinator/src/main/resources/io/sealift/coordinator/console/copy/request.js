@@ -30,15 +30,20 @@ function targetIn(region, key, wish, name) {
   };
 }
 
-/** An image that is already in a region is not copied there, unless with another key. */
+/**
+ * An image that is already in a region is not copied there, unless with another key. A request names an image's copy
+ * only if the user has typed a name, because the coordinator takes a name as the wish to add a version to it.
+ */
 export function requestsFor(sources, wish) {
-  return sources.map((source) => ({
+  // One source is enough for a version that is selected in several regions.
+  const isRepeated = (source, i) => sources.slice(0, i).some(({ owner, name, version }) => owner === source.owner && name === source.name && version === source.version);
+  return sources.filter((source, i) => !isRepeated(source, i)).map((source) => ({
     region: source.region,
     ...(source.imageId ? { imageId: source.imageId } : { snapshotId: source.snapshotId }),
     ...(wish.transfer && { transfer: wish.transfer }),
     targets: wish.regions
       .map((region) => ({ region, key: keyFor(sources, wish, region) }))
       .filter(({ region, key }) => key || mayKeepKey(source, region))
-      .map(({ region, key }) => targetIn(region, key, wish, sources.length > 1 ? source.name : wish.name.trim())),
+      .map(({ region, key }) => targetIn(region, key, wish, wish.name.trim() || (!source.imageId && source.name))),
   })).filter(({ targets }) => targets.length > 0);
 }

@@ -10,7 +10,7 @@ import { isMade } from './facts.js';
 
 const MOST = 50;
 
-export const copiesOf = (imageId) => api.get('/v1/images', { sourceImageId: imageId, limit: MOST });
+const copiesOf = (imageId) => api.get('/v1/images', { sourceImageId: imageId, limit: MOST });
 
 /** The other images of the same version, and the copies of this image under other names. */
 async function relativesOf(imageId) {

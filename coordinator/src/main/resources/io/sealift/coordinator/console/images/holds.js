@@ -1,6 +1,5 @@
 // The linked disks that keep an image from deletion.
 import { html, useState } from '../html.js';
-import { api } from '../api.js';
 import { t } from '../texts.js';
 import { When } from '../parts/basics.js';
 import { Asking } from '../parts/dialog.js';
@@ -9,8 +8,8 @@ import { Table } from '../parts/table.js';
 // A host chooses its name and its path, so they stay under their labels and join no sentence of ours.
 export function Holds({ image, mayChange, onChanged }) {
   const [ending, setEnding] = useState(null);
-  const remove = async () => {
-    await api.remove(`/v1/images/${encodeURIComponent(image.imageId)}/holds/${encodeURIComponent(ending.holdId)}`);
+  const remove = () => ({ method: 'DELETE', path: `/v1/images/${encodeURIComponent(image.imageId)}/holds/${encodeURIComponent(ending.holdId)}` });
+  const removed = () => {
     setEnding(null);
     onChanged();
   };
@@ -23,7 +22,7 @@ export function Holds({ image, mayChange, onChanged }) {
   return html`<section class="section"><h2>${t('holds')}</h2>
     <${Table} caption=${t('holds')} columns=${columns} rows=${image.holds} rowKey=${(hold) => hold.holdId} />
     <p class="hint">${t('holds.hint')}</p>
-    ${ending && html`<${Asking} title=${t('holds.remove.of', ending)} go=${t('holds.remove')} ready danger=${t('holds.remove.what')} onClose=${() => setEnding(null)} onDo=${remove}>
+    ${ending && html`<${Asking} title=${t('holds.remove.of', ending)} go=${t('holds.remove')} ready danger=${t('holds.remove.what')} onClose=${() => setEnding(null)} request=${remove} onDone=${removed}>
       <dl class="facts">${columns.slice(0, 2).map(({ id, label, cell }) => html`<div key=${id} class="whole-row"><dt>${label}</dt><dd>${cell(ending)}</dd></div>`)}</dl><//>`}
   </section>`;
 }

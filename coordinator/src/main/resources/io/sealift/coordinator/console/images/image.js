@@ -7,6 +7,7 @@ import { bytes, nameOf } from '../format.js';
 import { t } from '../texts.js';
 import { Cancel } from '../jobs/cancel.js';
 import { Alert, Commands, Digest, Empty, failureText, Heading, Id, Loading, Said, SignedBy, When } from '../parts/basics.js';
+import { perform } from '../parts/dialog.js';
 import { Link } from '../parts/links.js';
 import { Menu } from '../parts/menu.js';
 import { usePolled } from '../parts/polled.js';
@@ -42,24 +43,24 @@ export function Image({ view, session, mayChange: mayChangeOwn }) {
   const versions = versionsAddress(image.name, { account: isOwn ? '' : image.owner, for: view.query.for, version: image.version });
   const isAvailable = image.status === 'AVAILABLE';
   const close = () => setDialog('');
-  /** Runs an action. Shows `before` while it runs and `after` when it has succeeded. */
-  const act = async (before, after, what) => {
+  const act = async (action, onDone) => {
     setFailure(null);
-    setSaid(before && { text: before });
+    setSaid(null);
     try {
-      await what();
-      setSaid(after && { text: after });
-      found.again();
+      await perform({ title: t('image.' + action), go: t('image.' + action), request: { path: `${path}/${action}` }, onDone });
     } catch (e) {
       setSaid(null);
       setFailure(e);
-      found.again();
     }
+    found.again();
   };
-  const verify = () => act('image.verifying', 'image.verified', async () => settled(await api.post(path + '/verify', {})));
-  const repair = () => act('', '', async () => go(address('jobs', (await api.post(path + '/repair', {})).jobIds[0])));
-  const tag = async (tags) => {
-    await api.post(path + '/tags', { tags });
+  const verify = () => act('verify', async (operation) => {
+    setSaid({ text: 'image.verifying' });
+    await settled(operation);
+    setSaid({ text: 'image.verified' });
+  });
+  const repair = () => act('repair', ({ jobIds }) => go(address('jobs', jobIds[0])));
+  const tagged = () => {
     close();
     found.again();
   };
@@ -91,7 +92,7 @@ export function Image({ view, session, mayChange: mayChangeOwn }) {
     }} />`}
     ${dialog === 'cancel' && html`<${Cancel} jobId=${image.jobId} region=${image.region} name=${nameOf(image)} onClose=${close} onCancelled=${() => go(address('jobs', image.jobId))} />`}
     ${dialog === 'use' && html`<${UseDialog} name=${nameOf(image)} copies=${[{ ...image, state: image.status }]} session=${session} onClose=${close} />`}
-    ${dialog === 'tags' && html`<${EditTags} image=${image} onClose=${close} onTags=${tag} />`}
+    ${dialog === 'tags' && html`<${EditTags} image=${image} onClose=${close} onDone=${tagged} />`}
     ${dialog === 'delete' && html`<${DeleteImage} image=${image} onClose=${close} onDeleted=${() => go(address('images'))} />`}`;
 }
 

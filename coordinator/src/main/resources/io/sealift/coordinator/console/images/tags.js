@@ -1,8 +1,9 @@
 // Shows and edits tags.
-import { html, useState } from '../html.js';
+import { html } from '../html.js';
+import { api } from '../api.js';
 import { t } from '../texts.js';
 import { Icon } from '../parts/basics.js';
-import { Asking } from '../parts/dialog.js';
+import { Asking, merged, useInput } from '../parts/dialog.js';
 
 const MOST_TAGS = 20;
 
@@ -24,8 +25,13 @@ export function TagFields({ label, hint, rows, onRows }) {
   </fieldset>`;
 }
 
-export function EditTags({ image, onClose, onTags }) {
-  const [rows, setRows] = useState(Object.entries(image.tags));
-  return html`<${Asking} title=${t('image.tags')} go=${t('save')} ready onClose=${onClose} onDo=${() => onTags(tagsOf(rows))}>
-    <${TagFields} label=${t('images.tags')} hint=${t('image.tags.hint')} rows=${rows} onRows=${setRows} /><//>`;
+const mergeTags = (base, { rows }, theirs) => ({ rows: [...Object.entries(merged(base.tags, tagsOf(rows), theirs.tags)), ...rows.filter(([key]) => !key.trim())] });
+
+const factsOf = ({ tags }) => Object.fromEntries(Object.entries(tags).map(([key, value]) => [key, value || t('tag.empty')]));
+
+export function EditTags({ image, onClose, onDone }) {
+  const path = '/v1/images/' + encodeURIComponent(image.imageId);
+  const [{ rows }, change, edited] = useInput({ seen: image, load: () => api.get(path), revision: ({ tagsRevision }) => tagsRevision, facts: factsOf }, ({ tags }) => ({ rows: Object.entries(tags) }), mergeTags);
+  return html`<${Asking} title=${t('image.tags')} go=${t('save')} ready request=${{ path: path + '/tags', body: { tags: tagsOf(rows) } }} edited=${edited} onClose=${onClose} onDone=${onDone}>
+    <${TagFields} label=${t('images.tags')} hint=${t('image.tags.hint')} rows=${rows} onRows=${(next) => change({ rows: next })} /><//>`;
 }

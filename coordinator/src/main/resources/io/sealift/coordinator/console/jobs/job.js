@@ -5,6 +5,7 @@ import { api, isMissing } from '../api.js';
 import { duration, rate } from '../format.js';
 import { t } from '../texts.js';
 import { Alert, Empty, failureText, Heading, Id, Loading, Progress, State, When } from '../parts/basics.js';
+import { perform } from '../parts/dialog.js';
 import { Link } from '../parts/links.js';
 import { AUDITED_PAUSE, usePolled } from '../parts/polled.js';
 import { useWatched } from '../parts/watched.js';
@@ -95,11 +96,7 @@ export function Job({ view, session, mayChange }) {
     setRefusal(null);
     // A rule starts its cancelled copy again as a new job.
     const follow = ({ jobId }) => (jobId === job.jobId ? again() : go(address('jobs', jobId)));
-    await api.post(`${path}/${action}`, region ? { region } : {}).then(follow, setRefusal);
-  };
-  const limit = async (limits) => {
-    await api.post(path + '/limit', limits);
-    done();
+    await perform({ title: t('do.' + action), go: t('do.' + action), request: { path: `${path}/${action}`, body: region ? { region } : {} }, onDone: follow }).catch(setRefusal);
   };
   return html`<${Heading} title=${titleOf(job)} back=${back} facts=${html`<${Facts} job=${job} isForeign=${isForeign} line=${line} />`}>
       ${isOpen && html`<${Controls} job=${job} onControl=${control} onLimits=${() => setOpen({ dialog: 'limits' })} />`}<//>
@@ -108,7 +105,7 @@ export function Job({ view, session, mayChange }) {
     <div class="section"><${Targets} job=${job} onControl=${isOpen && control} /></div>
     ${timeline.value && html`<div class="columns section"><${Chart} timeline=${timeline.value} running=${running} /><${Steps} timeline=${timeline.value} running=${running} /></div>
       <${Past} timeline=${timeline.value} running=${running} />`}
-    ${open && open.dialog === 'limits' && html`<${Limits} job=${job} onClose=${close} onLimit=${limit} />`}
+    ${open && open.dialog === 'limits' && html`<${Limits} job=${job} onClose=${close} onDone=${done} />`}
     ${open && open.dialog === 'cancel' && mayCancel(job, open.region) && html`<${Cancel} jobId=${job.jobId} region=${open.region} name=${open.region && job.name ? job.name : titleOf(job)} onClose=${close} onCancelled=${done} />`}`;
 }
 

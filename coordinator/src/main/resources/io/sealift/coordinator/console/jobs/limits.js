@@ -6,9 +6,10 @@ import { Asking } from '../parts/dialog.js';
 
 const MIB = 1048576;
 
-export function Limits({ job, onClose, onLimit }) {
-  const change = (form) => onLimit({ maxBytesPerSecond: Math.round(Number(form.get('rate')) * MIB), priority: Number(form.get('priority')) });
-  return html`<${Asking} title=${t('limits')} go=${t('limits.change')} ready onClose=${onClose} onDo=${change}>
+export function Limits({ job, onClose, onDone }) {
+  const change = (form) => ({ path: `/v1/jobs/${encodeURIComponent(job.jobId)}/limit`,
+    body: { maxBytesPerSecond: Math.round(Number(form.get('rate')) * MIB), priority: Number(form.get('priority')) } });
+  return html`<${Asking} title=${t('limits')} go=${t('limits.change')} ready onClose=${onClose} request=${change} onDone=${onDone}>
     <${Field} id="limit-rate" label=${t('limits.rate')} hint=${t('limits.rate.hint')}>
       <input id="limit-rate" name="rate" type="number" min="0" step="any" required defaultValue=${(job.maxBytesPerSecond || 0) / MIB} aria-describedby="limit-rate-hint" />
     <//>

@@ -23,8 +23,7 @@ const columns = (onCancel) => [
 export function Operations({ session, mayChange }) {
   const { value, failure, again } = usePolled(() => api.get('/v1/operations', { ...overseen(session), limit: MOST }), 'operations', () => PAUSE);
   const [chosen, setChosen] = useState(null);
-  const cancel = async () => {
-    await api.post(`/v1/operations/${encodeURIComponent(chosen.operationId)}/cancel`, {});
+  const cancelled = () => {
     setChosen(null);
     again();
   };
@@ -33,6 +32,6 @@ export function Operations({ session, mayChange }) {
       <${Table} caption=${t('operations')} columns=${columns(mayChange && setChosen)} rows=${value.operations} rowKey=${({ operationId }) => operationId}
         below=${({ waitingReason }) => waitingReason && html`<span class="soft small">${waitingReason}</span>`} />
       ${value.total > MOST && html`<p class="hint">${t('more', { n: value.total - MOST })}</p>`}</section>`}
-    ${chosen && html`<${Asking} title=${t('operations.ask')} go=${t('operations.cancel')} stay=${t('close')} ready onClose=${() => setChosen(null)} onDo=${cancel}>
+    ${chosen && html`<${Asking} title=${t('operations.ask')} go=${t('operations.cancel')} stay=${t('close')} ready onClose=${() => setChosen(null)} request=${{ path: `/v1/operations/${encodeURIComponent(chosen.operationId)}/cancel` }} onDone=${cancelled}>
       <p>${titleOf(chosen)} (${chosen.region})</p><//>`}`;
 }

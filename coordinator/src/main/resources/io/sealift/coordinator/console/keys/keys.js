@@ -1,13 +1,14 @@
 // The keys of the account and of the regions.
 import { html, useState } from '../html.js';
-import { api, settled } from '../api.js';
+import { api } from '../api.js';
 import { t } from '../texts.js';
 import { Alert, Empty, failureText, Heading, Icon, Id, Loading, State, When } from '../parts/basics.js';
+import { perform } from '../parts/dialog.js';
 import { RegionChoice } from '../parts/filters.js';
 import { Menu } from '../parts/menu.js';
 import { usePolled } from '../parts/polled.js';
 import { Table } from '../parts/table.js';
-import { CreateKey, DeleteKey, DisableKey, ShowUsage } from './dialogs.js';
+import { CreateKey, DeleteKey, DisableKey, keyChange, ShowUsage } from './dialogs.js';
 import { keyName } from './names.js';
 
 const PAUSE = 5000;
@@ -18,23 +19,20 @@ export function Keys({ view, mayChange, narrow }) {
   const [failure, setFailure] = useState(null);
   const [busy, setBusy] = useState('');
   const found = usePolled(() => api.get('/v1/keys', { region }), region, () => PAUSE);
-  /** Sends a request and waits until the key service of the region has completed it. */
-  const order = async (path, body) => {
-    await settled(await api.post(path, body));
+  const done = () => {
     setOpen(null);
     found.again();
   };
-  const change = (key, action, body) => order(`/v1/keys/${encodeURIComponent(key.keyId)}/${action}`, body);
-  const press = async (key, action) => {
+  const press = async (key, action, go) => {
     setFailure(null);
     setBusy(key.keyId);
-    await change(key, action, {}).catch(setFailure);
+    await perform({ title: t('keys.ask', { action: go, name: keyName(key), region: key.region }), go, request: keyChange(key, action), onDone: found.again }).catch(setFailure);
     setBusy('');
   };
   const { value } = found;
   const problem = failure || found.failure;
   const columns = [...COLUMNS(), { id: 'actions', label: t('actions'), cell: (key) => html`<${Menu} label=${t('actions.of', { name: keyName(key) })}
-    items=${itemsFor(key, mayChange, key.keyId === busy, (action) => press(key, action), (dialog) => setOpen({ key, dialog }))} />` }];
+    items=${itemsFor(key, mayChange, key.keyId === busy, (action, go) => press(key, action, go), (dialog) => setOpen({ key, dialog }))} />` }];
   return html`<${Heading} title=${t('nav.keys')}>
       ${mayChange && html`<button type="button" class="primary" onClick=${() => setOpen({ dialog: CreateKey })}><${Icon} name="plus" />${t('keys.create')}</button>`}<//>
     ${problem && html`<${Alert}>${failureText(problem)}<//>`}
@@ -42,8 +40,7 @@ export function Keys({ view, mayChange, narrow }) {
     ${!value && !problem && html`<${Loading} />`}
     ${value && value.keys.length === 0 && html`<${Empty} title=${t('keys.none')}><p>${t(mayChange ? 'keys.none.next' : 'none.viewer')}</p><//>`}
     ${value && value.keys.length > 0 && html`<${Table} caption=${t('nav.keys')} columns=${columns} rows=${value.keys} busy=${found.busy} rowKey=${(key) => key.keyId} />`}
-    ${open && html`<${open.dialog} keyOf=${open.key} region=${region} onClose=${() => setOpen(null)}
-      onCreate=${(wish) => order('/v1/keys', wish)} onChange=${(action, body) => change(open.key, action, body)} />`}`;
+    ${open && html`<${open.dialog} keyOf=${open.key} region=${region} onClose=${() => setOpen(null)} onDone=${done} />`}`;
 }
 
 const COLUMNS = () => [
@@ -61,11 +58,12 @@ function itemsFor(key, mayChange, isBusy, onPress, onOpen) {
   const isOwn = mayChange && key.owner !== undefined && !isBusy;
   const isEnabled = key.state === 'ENABLED';
   const isLeaving = key.state === 'PENDING_DELETION';
+  const item = (action, text) => ({ text, onPress: () => onPress(action, text) });
   return [
     { text: t('keys.usage.show'), onPress: () => onOpen(ShowUsage) },
-    isOwn && isEnabled && { text: t('keys.rotate'), onPress: () => onPress('rotate') },
-    isOwn && key.state === 'DISABLED' && { text: t('enable'), onPress: () => onPress('enable') },
-    isOwn && isLeaving && { text: t('keys.keep'), onPress: () => onPress('cancel-deletion') },
+    isOwn && isEnabled && item('rotate', t('keys.rotate')),
+    isOwn && key.state === 'DISABLED' && item('enable', t('enable')),
+    isOwn && isLeaving && item('cancel-deletion', t('keys.keep')),
     isOwn && isEnabled && { text: t('disable'), danger: true, onPress: () => onOpen(DisableKey) },
     isOwn && !isLeaving && { text: t('keys.delete'), danger: true, onPress: () => onOpen(DeleteKey) },
   ];

@@ -45,9 +45,7 @@ export function ReviewRestore({ onClose, onDone }) {
   return isOpenRestore(value) && html`<${Confirm} ...${value} onClose=${onClose} onDone=${onDone} />`;
 }
 
-/** Comes before the access keys. Otherwise a stolen one would work until the sites' proofs arrive. */
-async function admitSites(names) {
-  await api.post('/v1/restore/confirm', { ...names, onlyRegions: true });
+async function awaitSites(names) {
   for (let tries = 0; tries < SITE_TRIES; tries++) {
     const { regions } = await api.get('/v1/restore');
     if (regions.every(({ region, compared }) => compared || !names.enable.includes('region:' + region))) return;
@@ -64,11 +62,10 @@ function Confirm({ confirmed, accessKeys, shares, suspendedRegions, rules, recov
   const shared = shares.map(({ share, ...about }) => ({ id: share, text: t(about.region ? 'restore.share' : 'restore.share.all', about) }));
   const sites = suspendedRegions.map((region) => ({ id: 'region:' + region, text: region }));
   const chosen = (choice) => [...keys, ...shared, ...sites].map(({ id }) => id).filter((id) => choices[id] === choice);
-  const confirm = async () => {
-    const names = { enable: chosen('enable'), except: chosen('except') };
-    if (sites.some(({ id }) => choices[id] === 'enable')) await admitSites(names);
-    onDone(await api.post('/v1/restore/confirm', names));
-  };
+  const names = { enable: chosen('enable'), except: chosen('except') };
+  const path = '/v1/restore/confirm';
+  // The sites come before the access keys. Otherwise a stolen one would work until the sites' proofs arrive.
+  const admission = sites.some(({ id }) => choices[id] === 'enable') ? [{ path, body: { ...names, onlyRegions: true }, wait: () => awaitSites(names) }] : [];
   const group = (title, rights) => rights.length > 0 && html`<fieldset><legend>${title}</legend>
     ${rights.map((right) => html`<label key=${right.id} class="tick"><select value=${choices[right.id] ?? ''} onChange=${(event) => choose([right], event.target.value)}>
         <option value="">${t(doubtful.includes(right.id) ? 'restore.stays' : 'restore.cleared')}</option>
@@ -76,7 +73,7 @@ function Confirm({ confirmed, accessKeys, shares, suspendedRegions, rules, recov
       <span>${right.text} ${mark(right.id)}${right.hint && html`<span class="hint">${right.hint}</span>`}</span></label>`)}
     ${rights.length > 1 && html`<button type="button" onClick=${() => choose(rights.filter(({ id }) => !choices[id]), 'enable')}>${t('restore.enable.rest')}</button>`}</fieldset>`;
   const title = t(confirmed ? 'restore.rights' : 'restore.confirm');
-  return html`<${Asking} title=${title} go=${confirmed ? t('restore.apply') : title} ready onClose=${onClose} onDo=${confirm}>
+  return html`<${Asking} title=${title} go=${confirmed ? t('restore.apply') : title} ready onClose=${onClose} request=${[...admission, { path, body: names }]} onDone=${onDone}>
     ${keys.length + shared.length + sites.length > 0 && html`<p class="soft">${t('restore.hint')}</p>`}
     ${recovered.length > 0 && html`<p>${t('restore.recovered', { names: recovered.map(({ name }) => name).join(', ') })}</p>`}
     ${group(t('accounts.keys'), keys)}${group(t('restore.shares'), shared)}${group(t('nav.regions'), sites)}

@@ -28,7 +28,7 @@ export function Links({ region, hubs, mayChange, onChanged }) {
     [t('links.sendNow'), sendLimit && limitText(sendLimit.bytesPerSecond)],
     [t('links.sendCalendar'), sendLimit?.calendar.windows.length > 0 && html`<${Calendar} ...${sendLimit.calendar} />`, true],
   ]} />
-    ${isOpen && html`<${LinkSettings} ...${region} hubs=${hubs} onClose=${() => setOpen(false)} onChanged=${onChanged} />`}`;
+    ${isOpen && html`<${LinkSettings} region=${region} hubs=${hubs} onClose=${() => setOpen(false)} onChanged=${onChanged} />`}`;
 }
 
 /** The source, and the one fact that says most about the link now. A closed link that no copy needs is normal. */

@@ -42,7 +42,7 @@ export function Region({ view, session }) {
     <${Links} region=${region} hubs=${all.map((each) => each.region).filter((each) => each !== view.id)} mayChange=${mayChange} onChanged=${found.again} />
     <${Store} region=${region} />
     ${mayChange && html`<${Backup} region=${view.id} />`}
-    <${Scrub} ...${region} mayChange=${mayChange} onChanged=${found.again} />
+    <${Scrub} region=${region} mayChange=${mayChange} onChanged=${found.again} />
     ${own.length > 0 && html`<section class="section"><h2>${t('regions.agents')}</h2>
       <${Table} caption=${t('regions.agents')} columns=${AGENTS()} rows=${own} rowKey=${(agent) => 'agent-' + agent.agentId} /></section>`}
     <${Usage} region=${view.id} mayChange=${mayChange} />`;

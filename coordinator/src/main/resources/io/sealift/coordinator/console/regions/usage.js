@@ -45,13 +45,15 @@ function Quota({ storedBytes, quotaBytes }) {
 }
 
 function SetQuota({ accountId, region, quotaBytes, onClose, onChanged }) {
-  const change = async (form) => {
+  const change = (form) => {
     const path = `/v1/accounts/${encodeURIComponent(form.get('account').trim())}/quotas/${encodeURIComponent(region)}`;
-    await (form.get('size') === '' ? api.remove(path) : api.post(path, { quotaBytes: Math.round(Number(form.get('size')) * GIB) }));
+    return form.get('size') === '' ? { method: 'DELETE', path } : { path, body: { quotaBytes: Math.round(Number(form.get('size')) * GIB) } };
+  };
+  const changed = () => {
     onClose();
     onChanged();
   };
-  return html`<${Asking} title=${t('quota.set.in', { region })} go=${t('save')} ready onClose=${onClose} onDo=${change}>
+  return html`<${Asking} title=${t('quota.set.in', { region })} go=${t('save')} ready onClose=${onClose} request=${change} onDone=${changed}>
     <${Field} id="quota-account" label=${t('accounts.account')}><input id="quota-account" name="account" required autocomplete="off" readonly=${Boolean(accountId)} defaultValue=${accountId} /><//>
     <${Field} id="quota-size" label=${t('quota.size')} hint=${t('quota.size.hint')}>
       <input id="quota-size" name="size" type="number" min="0" step="any" defaultValue=${quotaBytes === undefined ? '' : quotaBytes / GIB} aria-describedby="quota-size-hint" />

@@ -10,19 +10,19 @@ export const mayChange = ({ role, scope }) => role !== 'VIEWER' && !scope;
 
 const pathOf = (...parts) => '/v1/' + parts.map(encodeURIComponent).join('/');
 
-const release = ({ name, force, account }) => api.post('/v1/versions/release', { image: name, force }, { account });
+const release = ({ name, force }) => ({ path: '/v1/versions/release', body: { image: name, force } });
 
-const onJob = (action) => ({ name, region, account }) => api.post(pathOf('jobs', name, action), { region }, { account });
+const onJob = (action) => ({ name, region }) => ({ path: pathOf('jobs', name, action), body: { region } });
 
 const onImage = (action) => async ({ name, region, account }) => {
   const { image } = await api.get('/v1/lookup', { image: name, region, account });
-  return api.post(pathOf('images', image.imageId, action), {}, { account });
+  return { path: pathOf('images', image.imageId, action) };
 };
 
 /** A remedy names a key by its name or by its ID. */
 const onKey = (action) => async ({ name, region, account }) => {
   const named = (await api.get('/v1/keys', { region, account })).keys.filter((key) => key.name === name);
-  await settled(await api.post(pathOf('keys', named.length === 1 ? named[0].keyId : name, action), {}, { account }), account);
+  return { path: pathOf('keys', named.length === 1 ? named[0].keyId : name, action), wait: (answer) => settled(answer, account) };
 };
 
 /** The page of "web", or of the shared "OWNER/web". */
@@ -30,24 +30,25 @@ const versionsPage = ({ name, account }) => address('versions', name.split('/').
 
 /**
  * `form` must match the whole command, with its options sorted and without --account. So an option that the console does
- * not know is never dropped. A button opens a `page` or a `Dialog`, or it `run`s requests. Its texts are `remedy.ID` and
- * `remedy.ID.done`. It asks first if there is also a text `remedy.ID.what`.
+ * not know is never dropped. A button opens a `page` or a `Dialog`, makes the change that `request` returns, or `run`s a
+ * request that changes no state. Its texts are `remedy.ID` and `remedy.ID.done`. It asks first if the change has
+ * consequences, or if there is also a text `remedy.ID.what`.
  */
 const BUTTONS = [
-  { id: 'force', form: /^image release VERSION --force$/, run: release },
-  { id: 'release', form: /^image release VERSION$/, run: release },
-  { id: 'repair', form: /^image repair \w+ --region$/, run: onImage('repair') },
-  { id: 'verify', form: /^image verify \w+ --region$/, run: onImage('verify') },
-  { id: 'delete', form: /^image delete VERSION$/, isDanger: true, run: ({ name, account }) => api.post('/v1/versions/delete', { image: name }, { account }) },
+  { id: 'force', form: /^image release VERSION --force$/, request: release },
+  { id: 'release', form: /^image release VERSION$/, request: release },
+  { id: 'repair', form: /^image repair \w+ --region$/, request: onImage('repair') },
+  { id: 'verify', form: /^image verify \w+ --region$/, request: onImage('verify') },
+  { id: 'delete', form: /^image delete VERSION$/, isDanger: true, request: ({ name }) => ({ path: '/v1/versions/delete', body: { image: name } }) },
   // The page of an image says what depends on it before it is deleted.
   { id: 'image', form: /^image delete NAME$/, page: ({ name, account }) => address('images', name, { for: account }) },
   { id: 'versions', form: /^image list NAME$/, may: anybody, page: versionsPage },
-  { id: 'add', form: /^image replicate NAME --add$/, run: ({ name, add, account }) => api.post('/v1/names/replicate', { name, add: [{ region: add }] }, { account }) },
-  { id: 'forget', form: /^image follow NAME --host --region --stop$/, run: ({ name, region, host, account }) => api.post('/v1/names/hosts/remove', { image: name, region, host }, { account }) },
-  { id: 'retry', form: /^job retry NAME( --region)?$/, run: onJob('retry') },
-  { id: 'resume', form: /^job resume NAME( --region)?$/, run: onJob('resume') },
-  { id: 'enable', form: /^key enable NAME( --region)?$/, run: onKey('enable') },
-  { id: 'keep', form: /^key cancel-deletion NAME( --region)?$/, run: onKey('cancel-deletion') },
+  { id: 'add', form: /^image replicate NAME --add$/, request: ({ name, add }) => ({ path: '/v1/names/replicate', body: { name, add: [{ region: add }] } }) },
+  { id: 'forget', form: /^image follow NAME --host --region --stop$/, request: ({ name, region, host }) => ({ path: '/v1/names/hosts/remove', body: { image: name, region, host } }) },
+  { id: 'retry', form: /^job retry NAME( --region)?$/, request: onJob('retry') },
+  { id: 'resume', form: /^job resume NAME( --region)?$/, request: onJob('resume') },
+  { id: 'enable', form: /^key enable NAME( --region)?$/, request: onKey('enable') },
+  { id: 'keep', form: /^key cancel-deletion NAME( --region)?$/, request: onKey('cancel-deletion') },
   { id: 'logs', form: /^region logs NAME$/, may: administrator, page: ({ name }) => address('regions', name) },
   { id: 'hub', form: /^region set NAME --via$/, may: administrator, page: ({ name }) => address('regions', name) },
   { id: 'backup', form: /^backup create$/, may: administrator, run: () => api.post('/v1/backups', {}) },

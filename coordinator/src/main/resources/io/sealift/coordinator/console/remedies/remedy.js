@@ -2,43 +2,56 @@
 import { createContext, html, useContext, useState } from '../html.js';
 import { knows, t } from '../texts.js';
 import { CommandBlock, failureText, Icon, quoted } from '../parts/basics.js';
-import { Asking } from '../parts/dialog.js';
+import { Asking, Effects, perform, useChanges } from '../parts/dialog.js';
 import { reloadAll } from '../parts/polled.js';
 import { buttonFor } from './buttons.js';
 
 const Page = createContext();
 
+/** The outcome of a change outlives the page on which it was made, because a deletion leads to another page. */
+export function Remedies({ place, ...page }) {
+  return html`<${PageRemedies} key=${place} ...${page} ...${useChanges()} />`;
+}
+
 /** Shows the questions and results for all remedies of a page, because a remedy disappears with its problem. */
-export function Remedies({ session, children }) {
+function PageRemedies({ session, question, outcome, dismiss, children }) {
   const [asked, setAsked] = useState(null);
   const [result, setResult] = useState(null);
   const [busy, setBusy] = useState(false);
   const close = () => setAsked(null);
-  const finish = async (button) => {
-    await button.run?.(button.values);
+  const finish = (button) => {
     close();
     setResult({ kind: 'good', text: button.text('.done') });
     reloadAll();
   };
+  const run = async (button) => {
+    const { id, text, values, isDanger } = button;
+    if (button.run) return button.run(values).then(() => finish(button));
+    const what = knows(`remedy.${id}.what`) && text('.what');
+    return perform({ title: text(what ? '.of' : ''), go: text(), always: what, danger: isDanger && what, children: what && !isDanger && html`<p>${what}</p>`,
+      request: { account: values.account, ...await button.request(values) }, onDone: () => finish(button) });
+  };
   const press = async (button) => {
     if (busy) return;
     setResult(null);
-    if (button.Dialog || knows(`remedy.${button.id}.what`)) {
+    if (button.Dialog) {
       setAsked(button);
       return;
     }
     setBusy(true);
-    await finish(button).catch((failure) => setResult({ kind: 'error', text: failureText(failure) }));
+    await run(button).catch((failure) => setResult({ kind: 'error', text: failureText(failure) }));
     setBusy(false);
   };
-  return html`<${Page.Provider} value=${{ session, press, busy }}>${children}<//>
-    ${asked && html`<${asked.Dialog || Question} ...${asked} onClose=${close} onDone=${() => finish(asked)} />`}
-    <div aria-live="polite">${result && html`<div class="remedied floating note" data-kind=${result.kind}><span>${result.text}</span>
-      <button type="button" class="quiet only-icon" aria-label=${t('link.dismiss')} onClick=${() => setResult(null)}><${Icon} name="close" /></button></div>`}</div>`;
+  const remedyOf = (remedy) => html`<${Remedy} ...${remedy} arguments=${outcome.account && !remedy.arguments.includes('--account') ? [...remedy.arguments, '--account', outcome.account] : remedy.arguments} />`;
+  return html`<${Page.Provider} value=${{ session, press, busy }}>${children}
+    ${asked && html`<${asked.Dialog} onClose=${close} onDone=${() => finish(asked)} />`}
+    ${question && html`<${Asking} ...${question} />`}
+    <div class="outcomes" aria-live="polite">
+      ${result && html`<div class="remedied floating note" data-kind=${result.kind}><span>${result.text}</span><${Dismiss} onPress=${() => setResult(null)} /></div>`}
+      ${outcome && html`<div class="outcome floating"><${Effects} title=${t('effects.done')} all=${outcome.consequences} remedy=${remedyOf} /><${Dismiss} onPress=${dismiss} /></div>`}</div><//>`;
 }
 
-const Question = ({ text, isDanger, onClose, onDone }) => html`<${Asking} title=${text('.of')} go=${text()} ready danger=${isDanger && text('.what')} onClose=${onClose} onDo=${onDone}>
-  ${!isDanger && html`<p>${text('.what')}</p>`}<//>`;
+const Dismiss = ({ onPress }) => html`<button type="button" class="quiet only-icon" aria-label=${t('link.dismiss')} onClick=${onPress}><${Icon} name="close" /></button>`;
 
 export const RemedyCommand = ({ purpose, command, arguments: values }) => html`<div class="remedy"><span class="purpose">${purpose}:</span>
   <${CommandBlock} lines=${[['sealift', ...command.split(' '), ...values].map(quoted).join(' ')]} /></div>`;

@@ -20,13 +20,13 @@ export function CreateImage({ snapshot, onClose, onCreated }) {
     const fits = (each) => each.snapshotId !== snapshot.snapshotId && each.status === 'AVAILABLE' && each.keyId === snapshot.keyId;
     api.get('/v1/snapshots', { region: snapshot.region, limit: MOST_SHOWN }).then((found) => setOthers(found.snapshots.filter(fits)), setFailure);
   }, []);
-  const create = async (form) => {
+  const create = (form) => {
     const description = form.get('description').trim();
     const wish = { region: snapshot.region, name: form.get('name').trim(), snapshotIds: [snapshot.snapshotId, ...chosen], tags: tagsOf(tags), ...(description && { description }) };
-    onCreated((await api.post('/v1/images', { requestToken: tokenOf(wish), ...wish })).imageId);
+    return { path: '/v1/images', body: { requestToken: tokenOf(wish), ...wish } };
   };
   const toggle = (id) => setChosen((before) => (before.includes(id) ? before.filter((each) => each !== id) : [...before, id]));
-  return html`<${Asking} title=${t('snapshots.image.of', { name: nameOf(snapshot) })} go=${t('snapshots.image')} ready onClose=${onClose} onDo=${create}>
+  return html`<${Asking} title=${t('snapshots.image.of', { name: nameOf(snapshot) })} go=${t('snapshots.image')} ready onClose=${onClose} request=${create} onDone=${({ imageId }) => onCreated(imageId)}>
     ${failure && html`<${Alert}>${failureText(failure)}<//>`}
     <${Field} id="image-name" label=${t('snapshots.image.name')} hint=${t('copy.name.hint')}>
       <input id="image-name" name="name" required minlength="2" maxlength="128" aria-describedby="image-name-hint" /><//>

@@ -1,6 +1,5 @@
 // The retention of a snapshot.
 import { html } from '../html.js';
-import { api } from '../api.js';
 import { nameOf } from '../format.js';
 import { t } from '../texts.js';
 import { Field, When } from '../parts/basics.js';
@@ -17,12 +16,11 @@ export function Retention({ snapshot: { retentionDays, createdAt } }) {
 }
 
 export function ChangeRetention({ snapshot, onClose, onChanged }) {
-  const change = async (form) => {
+  const change = (form) => {
     const days = form.get('days');
-    await api.post(`/v1/snapshots/${encodeURIComponent(snapshot.snapshotId)}/retention`, days ? { retentionDays: Number(days) } : {});
-    onChanged();
+    return { path: `/v1/snapshots/${encodeURIComponent(snapshot.snapshotId)}/retention`, body: days ? { retentionDays: Number(days) } : {} };
   };
-  return html`<${Asking} title=${t('snapshots.retention.of', { name: nameOf(snapshot) })} go=${t('save')} ready onClose=${onClose} onDo=${change}>
+  return html`<${Asking} title=${t('snapshots.retention.of', { name: nameOf(snapshot) })} go=${t('save')} ready onClose=${onClose} request=${change} onDone=${onChanged}>
     <${Field} id="retention-days" label=${t('snapshots.days')} hint=${t('snapshots.days.hint')}>
       <input id="retention-days" name="days" type="number" min="1" max="65536" defaultValue=${snapshot.retentionDays} aria-describedby="retention-days-hint" /><//><//>`;
 }

@@ -31,10 +31,6 @@ export function Snapshots({ view, session, mayChange, narrow }) {
     close();
     found.again();
   };
-  const remove = async () => {
-    await api.remove('/v1/snapshots/' + encodeURIComponent(open.snapshot.snapshotId));
-    changed();
-  };
   const { value, failure } = found;
   return html`<${ImagesHeading} tab="snapshots" region=${region} session=${session} />
     <p class="soft">${t('snapshots.what')}</p>
@@ -52,7 +48,7 @@ export function Snapshots({ view, session, mayChange, narrow }) {
     }} />`}
     ${open && open.dialog === 'image' && html`<${CreateImage} snapshot=${open.snapshot} onClose=${close} onCreated=${(imageId) => go(address('images', imageId))} />`}
     ${open && open.dialog === 'retention' && html`<${ChangeRetention} snapshot=${open.snapshot} onClose=${close} onChanged=${changed} />`}
-    ${open && open.dialog === 'delete' && html`<${Asking} title=${t('snapshots.delete.of', { name: nameOf(open.snapshot), region: open.snapshot.region })} go=${t('image.delete')} ready danger=${t(open.snapshot.status === 'LOST' ? 'image.delete.lost' : 'snapshots.delete.what')} onClose=${close} onDo=${remove} />`}`;
+    ${open && open.dialog === 'delete' && html`<${Asking} title=${t('snapshots.delete.of', { name: nameOf(open.snapshot), region: open.snapshot.region })} go=${t('image.delete')} ready danger=${t(open.snapshot.status === 'LOST' ? 'image.delete.lost' : 'snapshots.delete.what')} onClose=${close} request=${{ method: 'DELETE', path: '/v1/snapshots/' + encodeURIComponent(open.snapshot.snapshotId) }} onDone=${changed} />`}`;
 }
 
 const columns = (onOpen) => [

@@ -1,14 +1,14 @@
 // What a person can do with a version, and the questions before it.
-import { html, useState } from '../html.js';
+import { html, useRef, useState } from '../html.js';
 import { api } from '../api.js';
 import { CopyDialog } from '../copy/copy.js';
-import { t } from '../texts.js';
+import { knows, t } from '../texts.js';
 import { Alert, failureText, Said } from '../parts/basics.js';
-import { Asking } from '../parts/dialog.js';
+import { Asking, perform } from '../parts/dialog.js';
 import { Menu } from '../parts/menu.js';
 import { UseDialog } from '../use/dialog.js';
-import { isPilot, referenceOf, someOf } from './facts.js';
-import { RuleDialog } from './rule.js';
+import { isLeftWaiting, referenceOf } from './facts.js';
+import { editedRule, RuleDialog } from './rule.js';
 
 const UNFINISHED = ['CREATING', 'FAILED'];
 const RELEASABLE = ['READY', 'SKIPPED', 'WITHDRAWN'];
@@ -35,15 +35,11 @@ export function useActions(accountId, onChanged) {
     const name = version ? referenceOf(named, version) : named.name;
     try {
       if (action === 'pin' || action === 'unpin') {
-        await api.post('/v1/versions/' + action, { image: name });
-        done({ text: `version.${action}.done`, name });
+        await perform({ title: t(`version.${action}.of`, { name }), go: t('version.' + action), request: { path: '/v1/versions/' + action, body: { image: name } },
+          onDone: () => done({ text: `version.${action}.done`, name }) });
       } else if (action === 'copy') {
         const { image } = await api.get('/v1/lookup', { image: `${named.owner}/${name}` });
         setOpen({ action, sources: [{ ...image, isShared: named.owner !== accountId }] });
-      } else if (action === 'rollback' || action === 'withdraw') {
-        // The page may not have loaded the version that becomes the latest.
-        const { names } = await api.get('/v1/names', { name: named.name });
-        setOpen({ action, named: names.find((each) => each.name === named.name) || named, version, name });
       } else {
         setOpen({ action, named, version, name, ...more });
       }
@@ -64,7 +60,7 @@ export function VersionMenu({ named, version, isOwn, act, more = [] }) {
     item('copy', { text: t('copy.image'), why: !isUsable(version) && t('copy.not') }),
     ...(isOwn ? [
       ...more,
-      RELEASABLE.includes(version.state) && item('release'),
+      (RELEASABLE.includes(version.state) || isLeftWaiting(named, version)) && item('release'),
       isFinished && item(version.pinned ? 'unpin' : 'pin'),
       version.latest && named.versionCount > 1 && item('rollback', { danger: true }),
       isFinished && version.state !== 'WITHDRAWN' && item('withdraw', { danger: true }),
@@ -73,37 +69,27 @@ export function VersionMenu({ named, version, isOwn, act, more = [] }) {
   ]} />`;
 }
 
-/** Asks, and then sends one request. */
-const Change = ({ action, name, path = '/v1/versions/' + action, body = { image: name }, go = t('version.' + action), ready = true, danger, onClose, onDone, children }) => html`<${Asking}
-  title=${t(`version.${action}.of`, { name })} go=${go} ready=${ready} danger=${danger} onClose=${onClose} onDo=${async () => {
-    await api.post(path, body);
-    onDone({ text: `version.${action}.done`, name });
-  }}>${children}<//>`;
-
-/** Withdraws a version. If no complete one can take the place of the latest, the user must agree to an incomplete one. */
-function Withdraw(asked) {
-  const { action, named, version, name } = asked;
+/** Asks, and then sends one request. If the coordinator refuses it without `force`, the user may agree to that. */
+function Change({ action, name, path = '/v1/versions/' + action, body = { image: name }, go = t('version.' + action), danger, edited, onClose, onDone, children }) {
   const [force, setForce] = useState(false);
-  const earlier = version.latest ? named.versions.filter((each) => each.version < version.version && each.state === 'RELEASED') : [];
-  const isChecked = action === 'rollback' || named.rule;
-  const next = (isChecked && earlier.find((each) => each.rollbackObstacles.length === 0)) || earlier[0];
-  const regions = isChecked && next ? next.rollbackObstacles : [];
-  const isPossible = Boolean(next) || isPilot(version) || action === 'withdraw';
-  const places = next && { name: referenceOf(named, next), regions: someOf(regions) };
-  return html`<${Change} ...${asked} body=${{ image: name, force }} ready=${isPossible && (regions.length === 0 || force)} danger=${isPossible && t('version.withdraw.what', { name })}>
-    ${version.latest && html`<p>${next ? t(regions.length > 0 ? 'version.rollback.incomplete' : 'version.rollback.to', places) : t('version.rollback.none')}</p>`}
-    ${isPilot(version) && html`<p>${t(named.latest ? 'version.rollback.pilots' : 'version.rollback.none', { name: `${named.name}:${named.latest}` })}</p>`}
-    ${regions.length > 0 && html`<p><label><input type="checkbox" checked=${force} onChange=${() => setForce(!force)} /> ${t('version.rollback.force', places)}</label></p>`}<//>`;
+  const mayForce = useRef(false);
+  const content = ({ failure }) => {
+    mayForce.current ||= knows(`version.${action}.force`) && Boolean(failure?.remedy?.arguments.includes('--force'));
+    return html`${children}
+      ${mayForce.current && html`<p><label><input type="checkbox" checked=${force} onChange=${() => setForce(!force)} /> ${t(`version.${action}.force`, { name })}</label></p>`}`;
+  };
+  return html`<${Asking} title=${t(`version.${action}.of`, { name })} go=${go} ready danger=${danger} edited=${edited} request=${{ path, body: { ...body, ...(force && { force }) } }}
+    onClose=${onClose} onDone=${() => onDone({ text: `version.${action}.done`, name })}>${content}<//>`;
 }
 
-const Release = (asked) => html`<${Change} ...${asked}><p>${t(asked.version.version > (asked.named.latest || 0) ? 'version.release.what' : 'version.release.older', asked)}</p><//>`;
+const Withdraw = (asked) => html`<${Change} ...${asked} danger=${t('version.withdraw.what', asked)} />`;
 
-const Delete = (asked) => html`<${Change} ...${asked} go=${t('image.delete')} danger=${t('version.delete.what', { regions: someOf(asked.version.regions.filter(({ imageId }) => imageId).map(({ region }) => region)) })}>
-  ${asked.version.latest && html`<p>${t('version.latest.leaves')}</p>`}<//>`;
+const Release = (asked) => html`<${Change} ...${asked}><p>${t('version.release.what')}</p><//>`;
 
-const DeleteAll = (asked) => html`<${Change} ...${asked} path="/v1/versions/delete" body=${{ image: asked.name, allVersions: true }}
-  danger=${t('version.deleteAll.what', { n: asked.named.versionCount })}>${asked.named.rule && html`<p>${t('version.deleteAll.rule')}</p>`}<//>`;
+const Delete = (asked) => html`<${Change} ...${asked} go=${t('image.delete')} danger=${t('version.delete.what')} />`;
 
-const Stop = (asked) => html`<${Change} ...${asked} path="/v1/names/stop" body=${{ name: asked.name }} danger=${t('version.stop.what')} />`;
+const DeleteAll = (asked) => html`<${Change} ...${asked} path="/v1/versions/delete" body=${{ image: asked.name, allVersions: true }} danger=${t('version.deleteAll.what')} />`;
+
+const Stop = (asked) => html`<${Change} ...${asked} path="/v1/names/stop" body=${{ name: asked.name }} edited=${editedRule({ named: asked.named, keys: [] })} danger=${t('version.stop.what')} />`;
 
 const DIALOGS = { use: UseDialog, copy: CopyDialog, rule: RuleDialog, stop: Stop, rollback: Withdraw, withdraw: Withdraw, release: Release, delete: Delete, deleteAll: DeleteAll };

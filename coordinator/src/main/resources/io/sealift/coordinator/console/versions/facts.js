@@ -1,7 +1,7 @@
 // Facts about versions that several pages show.
 import { html } from '../html.js';
 import { address } from '../address.js';
-import { api } from '../api.js';
+import { api, required } from '../api.js';
 import { ago, time } from '../format.js';
 import { t } from '../texts.js';
 import { State } from '../parts/basics.js';
@@ -14,6 +14,12 @@ export const versionsAddress = (name, query) => address('versions', name, query)
 
 /** The account's names that have a rule, each with its latest and this many of its newest versions. */
 export const ruledNames = async (versions) => (await api.get('/v1/names', { versions })).names.filter(({ rule }) => rule);
+
+/** The present state of a name, with its newest version. */
+export const loadName = async ({ owner, name }) => required((await api.get('/v1/names', { name, versions: 1 })).names, (each) => each.name === name && each.owner === owner);
+
+/** Whether a stopped rule has left the version unreleased. Only a user can release it. */
+export const isLeftWaiting = (named, { state }) => !named.rule && state === 'WAITING';
 
 /** Whether pilot regions use the version before its release. */
 export const isPilot = ({ approval }) => approval?.pilots.length > 0;
@@ -44,7 +50,7 @@ function expiryText({ deleteAt, regions }) {
 /** Where a version stands. A released version needs no word, unless it is the latest of several. */
 export function VersionStatus({ named, version }) {
   const { state, latest, pinned, deleteAt, needsUser } = version;
-  const shown = state === 'CANDIDATE' && !isMoving({ versions: [version] }) ? 'state.WAITING' : 'version.' + (isPilot(version) ? 'pilot' : state);
+  const shown = state === 'CANDIDATE' && !isMoving({ versions: [version] }) ? 'state.WAITING' : 'version.' + (isPilot(version) ? 'pilot' : isLeftWaiting(named, version) ? 'unreleased' : state);
   const isStuck = needsUser && state === 'CANDIDATE';
   return html`<span class="row">${latest && named.versionCount > 1 && html`<span class="badge" data-tone="accent">${t('version.latest')}</span>`}
     ${state !== 'RELEASED' && html`<${State} state=${isStuck ? 'FAILED' : state} text=${t(isStuck ? 'overview.attention' : shown)} />`}

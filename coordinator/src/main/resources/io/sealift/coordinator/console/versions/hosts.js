@@ -1,6 +1,5 @@
 // The hosts that follow a name: which of them lack its latest version, and why.
 import { html, useState } from '../html.js';
-import { api } from '../api.js';
 import { moment } from '../format.js';
 import { t } from '../texts.js';
 import { State, When } from '../parts/basics.js';
@@ -57,8 +56,8 @@ export function Hosts({ named, name, mayChange, onChanged }) {
   const { hosts } = named;
   const others = worstFirst(hosts).filter((host) => !isFine(host));
   const rows = showsAll ? [...others, ...hosts.filter(isFine)] : others;
-  const forget = async () => {
-    await api.post('/v1/names/hosts/remove', { image: name, region: leaving.region, host: leaving.host, entry: leaving.entry });
+  const forget = () => ({ path: '/v1/names/hosts/remove', body: { image: name, region: leaving.region, host: leaving.host, entry: leaving.entry } });
+  const forgotten = () => {
     setLeaving(null);
     onChanged();
   };
@@ -74,6 +73,6 @@ export function Hosts({ named, name, mayChange, onChanged }) {
     <p class="row"><span>${named.latest ? t('hosts.answer', counts) : t('versions.unreleased')}${piloting > 0 && ' ' + t('hosts.pilot', { n: piloting })}</span>
       ${others.length < hosts.length && html`<button type="button" class="link" aria-expanded=${showsAll} onClick=${() => setShowsAll(!showsAll)}>${t(showsAll ? 'hosts.fewer' : 'hosts.all')}</button>`}</p>
     ${rows.length > 0 && html`<${Table} caption=${t('hosts')} columns=${columns} rows=${rows} rowKey=${({ region, host, entry }) => [region, host, entry].join('/')} />`}
-    ${leaving && html`<${Asking} title=${t('hosts.forget.of', leaving)} go=${t('hosts.forget')} ready onClose=${() => setLeaving(null)} onDo=${forget}><p>${t('hosts.forget.what')}</p><//>`}
+    ${leaving && html`<${Asking} title=${t('hosts.forget.of', leaving)} go=${t('hosts.forget')} ready onClose=${() => setLeaving(null)} request=${forget} onDone=${forgotten}><p>${t('hosts.forget.what')}</p><//>`}
   </section>`;
 }

@@ -18,7 +18,7 @@ import { Remedy } from '../remedies/remedy.js';
 import { columnForUse } from '../use/dialog.js';
 import { isUsable, useActions, VersionMenu } from './actions.js';
 import { factColumns, Label, regionColumns, regionsOf } from './columns.js';
-import { CopyState, isMoving, isPilot, referenceOf, someOf, storedCopy } from './facts.js';
+import { CopyState, isLeftWaiting, isMoving, isPilot, referenceOf, someOf, storedCopy } from './facts.js';
 import { Hosts } from './hosts.js';
 import { costText } from './rule.js';
 
@@ -81,9 +81,11 @@ const columnsFor = ({ named, opened, isOwn, use, act, onOpen }) => [
 function Next({ named, problems, act }) {
   if (named.rule?.held) return html`<${Alert} kind="warn">${t('rule.held')}<//>`;
   const newer = named.versions.filter(({ version }) => version > (named.latest || 0));
-  const ready = named.rule?.manual && newer.find(({ state }) => state === 'READY');
+  const remedies = problems.flatMap(withConsequences).map(({ remedy }) => remedy).filter((remedy) => remedy?.command === 'image release');
+  const waitsForUser = (version) => (version.approval || isLeftWaiting(named, version)) && !remedies.some((remedy) => remedy.arguments.includes(referenceOf(named, version)));
+  const ready = newer.find((version) => (named.rule?.manual ? version.state === 'READY' : waitsForUser(version)));
   const candidate = newer.find(({ state, waitsFor }) => state === 'CANDIDATE' && waitsFor.length > 0);
-  const isOffered = problems.flatMap(withConsequences).some(({ remedy }) => remedy?.command === 'image release' && remedy.arguments.includes('--force'));
+  const isOffered = remedies.some((remedy) => remedy.arguments.includes('--force'));
   const places = candidate && { name: referenceOf(named, candidate), regions: someOf(candidate.waitsFor) };
   return html`<${Problems} problems=${problems} />
     ${candidate && !isOffered && html`<div class="section row"><span role="status"><${State} state="CANDIDATE" text=${t('version.next')} /> ${t('version.waits', places)}</span>
@@ -94,7 +96,7 @@ function Next({ named, problems, act }) {
 function Approval({ named, version, act }) {
   const { since, pilots = [], releaseAt, obstacles = [] } = version.approval ?? {};
   const reasons = obstacles.filter(({ failed }) => failed || releaseAt).map(({ reason }) => reason);
-  const sentences = [t(isPilot(version) ? 'version.pilots' : 'version.ready', { name: referenceOf(named, version), regions: someOf(pilots) }),
+  const sentences = [t(isPilot(version) ? 'version.pilots' : named.rule ? 'version.ready' : 'version.left', { name: referenceOf(named, version), regions: someOf(pilots) }),
     since && t('version.since', { when: moment(since) }), releaseAt && t('version.releaseAt', { when: moment(releaseAt) }),
     reasons.length > 0 && t('version.obstacles', { reasons: someOf(reasons) })];
   return html`<${Alert} kind="info"><span class="row">${sentences.filter(Boolean).join(' ')}

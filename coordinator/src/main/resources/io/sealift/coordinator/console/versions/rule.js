@@ -6,11 +6,10 @@ import { ago, bytes } from '../format.js';
 import { t } from '../texts.js';
 import { KeyOptions, ownKeys, SERVICE_KEY } from '../keys/names.js';
 import { Alert, failureText, Field, Loading } from '../parts/basics.js';
-import { Asking, Dialog } from '../parts/dialog.js';
-import { referenceOf, someOf } from './facts.js';
+import { Asking, Dialog, merged, useInput } from '../parts/dialog.js';
+import { loadName, referenceOf, someOf } from './facts.js';
 
 const PATH = '/v1/names/replicate';
-const PAUSE = 300;
 const HOUR = 3600;
 const MOST_LINES = 3;
 
@@ -23,7 +22,7 @@ function wishOf({ rule, versions }, keys) {
     excluded: rule?.excluded ?? [],
     regions: targets.map(({ region }) => region),
     optional: targets.filter(({ optional }) => optional).map(({ region }) => region),
-    keys: Object.fromEntries(targets.map(({ region, keyId }) => [region, keyId || ''])),
+    keys: Object.fromEntries(targets.map(({ region, keyId }) => [region, keyId]).filter(([, keyId]) => keyId)),
     keep: rule?.keep ?? '',
     keepIn: rule?.keepIn ?? {},
     waitHours: rule && rule.maxWaitSeconds === undefined ? '' : Number(((rule?.maxWaitSeconds ?? 24 * HOUR) / HOUR).toFixed(4)),
@@ -76,47 +75,55 @@ function requestFor(named, wish, regions, keys) {
   };
 }
 
-/** The dry run of a request: {plan} or {failure}. `isStale` while the answer belongs to an earlier request. */
-function usePlan(request) {
-  const wanted = JSON.stringify(request);
-  const [result, setResult] = useState({});
-  useEffect(() => {
-    if (!request) return undefined;
-    let over = false;
-    const timer = setTimeout(() => api.post(PATH, { ...request, dryRun: true }).then((plan) => ({ plan }), (failure) => ({ failure }))
-      .then((answer) => over || setResult({ wanted, ...answer })), PAUSE);
-    return () => {
-      over = true;
-      clearTimeout(timer);
-    };
-  }, [wanted]);
-  return request ? { ...result, isStale: result.wanted !== wanted } : {};
+async function load(name) {
+  const [named, { regions }, { keys }] = await Promise.all([loadName(name), api.get('/v1/regions'), api.get('/v1/keys')]);
+  return { named, regions: regions.map(({ region }) => region).sort(), keys };
 }
+
+function factsOf({ named, keys }) {
+  if (!named.rule) return {};
+  const wish = wishOf(named, keys);
+  return {
+    [t('nav.regions')]: wish.all ? t(wish.excluded.length > 0 ? 'rule.except' : 'region.all', { regions: wish.excluded.join(', ') }) : wish.regions.join(', '),
+    [t('rule.optional.all')]: wish.optional.join(', '),
+    [t('rule.pilots')]: wish.pilots.join(', '),
+    [t('nav.keys')]: named.rule.regions.filter(({ keyId }) => keyId).map(({ region, keyName }) => `${keyName} (${region})`).join(', '),
+    [t('rule.keep')]: [wish.keep || t('rule.keep.all'), ownNumbers(wish.keepIn)].filter(Boolean).join(', '),
+    [t('rule.grace')]: String(wish.hours),
+    [t('rule.release')]: t(wish.manual ? 'rule.manual' : 'rule.automatic'),
+    [t('rule.test')]: String(wish.testHours),
+    [t('rule.wait')]: String(wish.waitHours) || t('rule.wait.forever'),
+    [t('copy.transfer')]: t('transfer.' + (wish.transfer || 'auto')),
+    [t('rule.trust.keys')]: (named.rule.trust ?? []).map(({ name, fingerprint }) => [name, fingerprint].filter(Boolean).join(' ')).join(', '),
+  };
+}
+
+/** The rule of `seen.named`, as the `edited` of a dialog. */
+export const editedRule = (seen) => ({ seen, load: () => load(seen.named), revision: ({ named }) => named.ruleRevision, facts: factsOf });
 
 export function RuleDialog({ named, onClose, onDone }) {
   const [found, setFound] = useState({});
   useEffect(() => {
-    Promise.all([api.get('/v1/regions'), api.get('/v1/keys')])
-      .then(([{ regions }, { keys }]) => setFound({ regions: regions.map(({ region }) => region).sort(), keys }), (failure) => setFound({ failure }));
+    load(named).then(setFound, (failure) => setFound({ failure }));
   }, []);
   const title = t('rule.of', { name: named.name });
-  if (found.regions) return html`<${RuleForm} ...${found} title=${title} named=${named} onClose=${onClose} onDone=${onDone} />`;
+  if (found.regions) return html`<${RuleForm} found=${found} title=${title} onClose=${onClose} onDone=${onDone} />`;
   return html`<${Dialog} title=${title} wide onClose=${onClose}><div>${found.failure ? html`<${Alert}>${failureText(found.failure)}<//>` : html`<${Loading} />`}</div><//>`;
 }
 
-function RuleForm({ title, named, regions, keys, onClose, onDone }) {
-  const [wish, setWish] = useState(() => wishOf(named, keys));
-  const change = (changes) => setWish((before) => ({ ...before, ...changes }));
+const inputOf = ({ named, keys }) => wishOf(named, keys);
+
+/** After somebody has stopped the rule, the defaults of a new one must not replace a manual release or a signature. */
+const mergeRule = (base, mine, theirs) => (theirs.named.rule ? merged(inputOf(base), mine, inputOf(theirs)) : mine);
+
+function RuleForm({ title, found, onClose, onDone }) {
+  const [wish, change, edited] = useInput(editedRule(found), inputOf, mergeRule);
+  const { named, regions, keys } = edited.seen;
   // The preview sends each change, and a pasted private key must not leave this machine.
   const isPrivate = /PRIVATE KEY|^\S{40,}$/m.test(wish.trust);
-  const request = !isPrivate && requestFor(named, wish, regions, keys);
-  const { plan, failure, isStale } = usePlan(request);
-  const save = async () => {
-    await api.post(PATH, request);
-    onDone({ text: 'rule.saved' });
-  };
-  const status = isPrivate ? html`<span class="bad">${t('rule.trust.private')}</span>` : !request ? t('copy.choose') : failure ? html`<span class="bad">${failureText(failure)}</span>` : plan ? html`<${Preview} ...${plan} />` : t('plan.checking');
-  return html`<${Asking} title=${title} wide go=${t('rule.save')} ready=${plan && !isStale} status=${status} onClose=${onClose} onDo=${save}>
+  const body = !isPrivate && requestFor(named, wish, regions, keys);
+  const status = ({ previews, isStale }) => (isPrivate ? html`<span class="bad">${t('rule.trust.private')}</span>` : !body ? t('copy.choose') : previews ? html`<${Preview} ...${previews[0]} />` : isStale && t('plan.checking'));
+  return html`<${Asking} title=${title} wide go=${t('rule.save')} ready=${body} status=${status} request=${{ path: PATH, body, hasPlan: true }} edited=${edited} onClose=${onClose} onDone=${() => onDone({ text: 'rule.saved' })}>
     <fieldset class="targets"><legend class="unseen">${t('nav.regions')}</legend>
       <div class="target heads"><span>${t('nav.regions')}</span><span></span><span>${t('key')}</span></div>
       <div class="target"><label><input id="rule-all" type="checkbox" checked=${wish.all} onChange=${() => change({ all: !wish.all })} /> <span>${t('region.all')}</span></label>
@@ -165,7 +172,7 @@ function Target({ region, wish, keys, onWish }) {
 export const costText = ({ regionCount, storedBytes, backupBytes, memoryBytes }) => t('rule.cost', {
   stored: bytes(storedBytes), total: bytes(regionCount * storedBytes), memory: bytes(memoryBytes), backup: bytes(backupBytes) });
 
-function Preview({ after: named, copies, releases = [], deletions, regionDeletions = [] }) {
+function Preview({ after: named, copies, deletions, regionDeletions = [] }) {
   const name = (version) => referenceOf(named, { version });
   const versions = [...new Set(copies.map(({ version }) => version))];
   const regionsOf = (version) => someOf(copies.filter((copy) => copy.version === version).map(({ region }) => region));
@@ -175,7 +182,6 @@ function Preview({ after: named, copies, releases = [], deletions, regionDeletio
     ${versions.length === 0 && html`<li>${t('rule.copies.none')}</li>`}
     ${versions.slice(0, MOST_LINES).map((version) => html`<li key=${version}>${t('rule.copies', { name: name(version), regions: regionsOf(version) })}</li>`)}
     ${versions.length > MOST_LINES && html`<li>${t('rule.copies.more', { n: versions.length - MOST_LINES })}</li>`}
-    ${releases.length > 0 && html`<li>${t('rule.releases', { names: someOf(releases.map(name)) })}</li>`}
     ${deleted.length === 0 ? html`<li>${t('rule.deletes.none')}</li>` : html`<li class="bad">${t('rule.deletes', { names: someOf(deleted) })}
       ${first && t('rule.deletes.first', { when: new Date(first) > Date.now() ? ago(first) : t('now') })}</li>`}
     ${named.rule?.versionCost && html`<li>${costText(named.rule.versionCost)}</li>`}</ul>`;

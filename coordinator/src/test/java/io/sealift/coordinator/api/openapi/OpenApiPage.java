@@ -215,7 +215,7 @@ public final class OpenApiPage {
     }
     scanner.scan(sources.trees().getPath(endpoint), operation);
     addAccount(declared, operation);
-    if (route.equals("change")) {
+    if (route.startsWith("change")) {
       addConditions(operation);
     }
     if (!method.equals("post")) {
@@ -234,7 +234,7 @@ public final class OpenApiPage {
 
   private static boolean isPossible(int status, String route, String method) {
     return switch (status) {
-      case 412 -> route.equals("change");
+      case 412 -> route.startsWith("change");
       case 411, 507 -> method.equals("post");
       case 500, 503 -> true;
       default -> !route.equals("open");

@@ -142,6 +142,7 @@ class ConsoleIT {
     assertThat(user.page().getByRole(AriaRole.ALERT)).containsText("there is no account nobody");
     user.page().locator("#share-account").fill("partner");
     user.page().locator(".sharing form button").click();
+    user.confirm();
     assertThat(user.page().locator(".sharing li")).containsText("partner");
 
     ConsoleUser partner = user().open("#/copies?region=" + NORTH).signedIn(other);
@@ -169,6 +170,7 @@ class ConsoleIT {
     user.page().locator(".sharing select").selectOption("shared:1");
     user.page().locator("#share-account").fill("partner");
     user.page().locator(".sharing form button").click();
+    user.confirm();
     assertThat(user.page().locator(".sharing li")).containsText("shared:1");
     user.examine("versions-shared");
     partner.open("#/versions/shared?account=" + cluster.account());

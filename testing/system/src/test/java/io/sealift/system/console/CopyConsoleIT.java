@@ -76,7 +76,7 @@ class CopyConsoleIT {
     ConsoleUser user = user().open("#/images?region=" + NORTH).signedIn(cluster.administratorKey());
 
     user.act(user.row("web"), "Copy");
-    assertThat(user.page().locator("#copy-name")).hasValue("web");
+    assertThat(user.page().locator("#copy-name")).hasAttribute("placeholder", "web");
     assertThat(user.choice(NORTH)).containsText("already here");
     user.tick(SOUTH, WEST);
     user.choose("target-south", keyId);
@@ -409,7 +409,7 @@ class CopyConsoleIT {
     user.page().goBack();
 
     user.button("Roll back").click();
-    assertThat(dialog).containsText("The pilots go back to till:1.");
+    assertThat(dialog).containsText("hosts in south change to till:1");
     user.confirm();
     assertThat(user.row("till:2")).containsText("Withdrawn");
   }

@@ -81,6 +81,7 @@ class OperatorsConsoleIT {
     assertThat(user.row(keyId)).containsText("Disabled");
     assertThat(client.get("/v1/keys/" + keyId).path("state").asText()).isEqualTo("DISABLED");
     user.act(user.row(keyId), "Enable");
+    user.confirm();
     assertThat(user.row(keyId)).containsText("Enabled");
     user.act(user.row(keyId), "Rotate");
     assertThat(user.row(keyId).locator("[data-column=version]")).hasText("2");
@@ -93,12 +94,12 @@ class OperatorsConsoleIT {
     ConsoleUser user = administrator("#/keys");
 
     user.act(user.row(keyId), "Disable");
-    assertThat(user.page().locator("dialog .usage")).containsText(imageId);
+    assertThat(user.page().locator("dialog .effects")).containsText("sealed:1");
     user.examine("key-disable");
     user.page().locator("dialog footer button").first().click();
     assertThat(user.row(keyId)).containsText("Enabled");
     user.act(user.row(keyId), "Schedule deletion");
-    assertThat(user.page().locator("dialog .usage")).containsText(imageId);
+    assertThat(user.page().locator("dialog .effects")).containsText("sealed:1");
     user.examine("key-delete");
     user.page().locator("#key-days").fill("7");
     user.confirm();
@@ -107,6 +108,7 @@ class OperatorsConsoleIT {
     assertThat(client.get("/v1/keys/" + keyId).path("state").asText())
         .isEqualTo("PENDING_DELETION");
     user.act(user.row(keyId), "Cancel deletion");
+    user.confirm();
     assertThat(user.row(keyId)).containsText("Enabled");
     user.act(user.row(keyId), "Show images");
     user.examine("key-usage");
@@ -138,16 +140,16 @@ class OperatorsConsoleIT {
   void aKeyIsNotDeletedBeforeItIsKnownWhatHangsOnIt() throws Exception {
     String keyId = client.createKey(NORTH);
     ConsoleUser user = administrator("#/keys");
-    user.page().route("**/v1/images?*", Route::abort);
+    user.page().route("**/schedule-deletion?*", Route::abort);
 
     user.act(user.row(keyId), "Schedule deletion");
     assertThat(user.page().locator("dialog")).containsText("The server does not answer");
     assertThat(user.page().locator("dialog button.primary")).isDisabled();
-    user.page().unroute("**/v1/images?*");
+    user.page().unroute("**/schedule-deletion?*");
     user.page().keyboard().press("Escape");
     user.act(user.row(keyId), "Schedule deletion");
 
-    assertThat(user.page().locator("dialog .usage")).containsText("None of your images");
+    assertThat(user.page().locator("dialog .effects")).containsText("Sealift knows of none");
     assertThat(user.page().locator("dialog button.primary")).isEnabled();
   }
 
@@ -270,6 +272,7 @@ class OperatorsConsoleIT {
     user.choose("key-region", NORTH);
     user.choose("key-days", "90");
     user.examine("access-key-create");
+    assertThat(user.page().locator("dialog .effects")).containsText("which expires on");
     user.button("Create access key").dblclick();
     AccessKey key =
         new AccessKey(
@@ -344,9 +347,9 @@ class OperatorsConsoleIT {
     String id = cluster.administratorKey().id();
 
     user.act(accessKey(user, id), "Disable");
-    user.confirm();
 
     assertThat(user.page().getByRole(AriaRole.ALERT)).isVisible();
+    assertThat(user.page().locator("dialog button.primary")).isDisabled();
     assertThat(accessKey(user, id)).containsText("Enabled");
   }
 

@@ -160,6 +160,7 @@ class UseConsoleIT {
     assertThat(user.row("eu-zurich/pve1/web-frontend-proxmox")).containsText("Unknown since");
     user.button("Forget pve3 in eu-dublin").click();
     user.confirm();
+    assertThat(user.page().locator("dialog")).hasCount(0);
     assertThat(user.page().evaluate("sent[0].host")).isEqualTo("pve3");
   }
 
