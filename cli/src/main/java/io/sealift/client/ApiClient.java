@@ -1,8 +1,5 @@
 package io.sealift.client;
 
-import java.util.LinkedHashMap;
-import io.sealift.protocol.api.Consequence;
-import io.sealift.protocol.api.ConsequenceList;
 import io.sealift.model.release.NewerReleaseException;
 import io.sealift.model.release.ReleaseHeader;
 import io.sealift.net.dial.Dialer;
@@ -15,6 +12,8 @@ import io.sealift.net.http.HttpCall;
 import io.sealift.net.http.HttpTarget;
 import io.sealift.net.tunnel.TunnelException;
 import io.sealift.protocol.api.ApiRoute;
+import io.sealift.protocol.api.Consequence;
+import io.sealift.protocol.api.ConsequenceList;
 import io.sealift.protocol.api.ErrorJson;
 import io.sealift.protocol.api.ListFilter;
 import io.sealift.protocol.api.RefusalReason;
@@ -37,6 +36,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -68,8 +68,11 @@ public final class ApiClient {
   private final Duration timeout;
   private final OutageTracker outage;
   private final ProxySettings proxies;
-  private final BooleanSupplier isStopped;
-private final Consumer<List<Consequence>> onConsequences;
+  private final Callbacks callbacks;
+
+  private record Callbacks(BooleanSupplier isStopped, Consumer<List<Consequence>> onConsequences) {
+    static final Callbacks NONE = new Callbacks(() -> false, _ -> {});
+  }
 
   /** The part that the answer to any change may have. */
   record Changed(List<Consequence> consequences) {}
@@ -81,7 +84,8 @@ private final Consumer<List<Consequence>> onConsequences;
         socketFactoryFor(settings),
         timeout,
         new OutageTracker(message -> {}, true),
-        ProxySettings.NONE, () -> false, _ -> {});
+        ProxySettings.NONE,
+        Callbacks.NONE);
   }
 
   /**
@@ -97,7 +101,8 @@ private final Consumer<List<Consequence>> onConsequences;
         socketFactoryFor(settings),
         timeout,
         new OutageTracker(messages, false),
-        ProxySettings.NONE, () -> false, _ -> {});
+        ProxySettings.NONE,
+        Callbacks.NONE);
   }
 
   /** Creates a client without an access key, for API endpoints that need no authentication. */
@@ -108,7 +113,8 @@ private final Consumer<List<Consequence>> onConsequences;
         socketFactory,
         timeout,
         new OutageTracker(message -> {}, false),
-        ProxySettings.NONE, () -> false, _ -> {});
+        ProxySettings.NONE,
+        Callbacks.NONE);
   }
 
   private static Optional<SSLSocketFactory> socketFactoryFor(ClientSettings settings) {
@@ -127,9 +133,8 @@ private final Consumer<List<Consequence>> onConsequences;
       Duration timeout,
       OutageTracker outage,
       ProxySettings proxies,
-      BooleanSupplier isStopped, Consumer<List<Consequence>> onConsequences) {
-this.onConsequences = onConsequences;
-this.isStopped = isStopped;
+      Callbacks callbacks) {
+this.callbacks = callbacks;
     this.proxies = proxies;
     this.settings = settings;
     this.socketFactory = socketFactory;
@@ -139,21 +144,29 @@ this.isStopped = isStopped;
 
   /** Returns a copy with a longer retry timeout, for work that outlasts a coordinator restart. */
   public ApiClient withTimeout(Duration newTimeout) {
-    return new ApiClient(settings, socketFactory, newTimeout, outage, proxies, isStopped, onConsequences); }
+    return new ApiClient(
+        settings, socketFactory, newTimeout, outage, proxies, callbacks);
+  }
 
   /** Returns a copy that fails calls while {@code stopped}: an attacker may hold the port. */
   public ApiClient failingWhile(BooleanSupplier stopped) {
-    return new ApiClient(settings, socketFactory, timeout, outage, proxies, stopped, onConsequences); }
+    return new ApiClient(
+        settings, socketFactory, timeout, outage, proxies, new Callbacks(stopped, callbacks.onConsequences()));
+  }
 
   /** Returns a copy that passes on the consequences that the answers to its changes list. */
   public ApiClient reportingTo(Consumer<List<Consequence>> listener) {
-    return new ApiClient(settings, socketFactory, timeout, outage, proxies, isStopped, listener);
+    return new ApiClient(settings, socketFactory, timeout, outage, proxies, new Callbacks(callbacks.isStopped(), listener));
   }
 
   /** The same client, with the proxy that these environment variables name. */
   public ApiClient withProxyOf(Map<String, String> environment) {
     return new ApiClient(
-        settings, socketFactory, timeout, outage, new ProxySettings(environment), isStopped, onConsequences);
+        settings,
+        socketFactory,
+        timeout,
+        outage,
+        new ProxySettings(environment), callbacks);
   }
 
   public ProxySettings proxies() {
@@ -216,7 +229,8 @@ this.isStopped = isStopped;
    *
    * @throws RestFailure if the coordinator would refuse the request
    */
-  public <Q> ConsequenceList dryRun(ApiRoute<Q, ?> route, Q request) throws IOException, InterruptedException {
+  public <Q> ConsequenceList dryRun(ApiRoute<Q, ?> route, Q request)
+      throws IOException, InterruptedException {
     ApiRoute<Q, ConsequenceList> dryRun = route.dryRun();
     return decode(dryRun, sendWithRetries(dryRun, request));
   }
@@ -233,8 +247,10 @@ this.isStopped = isStopped;
   private <A> A decode(ApiRoute<?, A> route, BufferedResponse response) throws IOException {
     try {
       A answer = ApiJson.decode(response, route.responseType());
-      if (!route.method().equals("GET") && !route.isDryRun() && ApiJson.tree(answer).has("consequences")) {
-        onConsequences.accept(ApiJson.decode(response, Changed.class).consequences());
+      if (!route.method().equals("GET")
+          && !route.isDryRun()
+          && ApiJson.tree(answer).has("consequences")) {
+        callbacks.onConsequences().accept(ApiJson.decode(response, Changed.class).consequences());
       }
       return answer;
     } catch (NewerReleaseException e) {
@@ -282,12 +298,13 @@ this.isStopped = isStopped;
 
   private BufferedResponse sendOnce(ApiRoute<?, ?> route, Object request, Duration timeout)
       throws IOException, InterruptedException {
-    if (isStopped.getAsBoolean()) {
+    if (callbacks.isStopped().getAsBoolean()) {
       throw connectFailure(new ConnectException("the cluster is stopped"));
     }
     String method = route.method();
     byte[] body = method.equals("POST") ? ApiJson.encode(request) : new byte[0];
-    Map<String, String> query = new LinkedHashMap<>(body.length == 0 ? ApiJson.toStringMap(request) : Map.of());
+    Map<String, String> query =
+        new LinkedHashMap<>(body.length == 0 ? ApiJson.toStringMap(request) : Map.of());
     if (route.isDryRun()) {
       query.put(ConsequenceList.DRY_RUN_PARAMETER, "true");
     }
@@ -377,7 +394,7 @@ this.isStopped = isStopped;
       return unreachableFailure("no connection", cause);
     }
     boolean isLocal = Urls.host(endpoint()).matches("localhost|127\\.[0-9.]+|\\[::1]");
-    if (isStopped.getAsBoolean() || (isLocal && socketFactory.isEmpty())) {
+    if (callbacks.isStopped().getAsBoolean() || (isLocal && socketFactory.isEmpty())) {
       return new NoCoordinatorException(
           "no cluster answers at " + endpoint(),
           Optional.of(Remedy.of("check the address, or start it", "up")),

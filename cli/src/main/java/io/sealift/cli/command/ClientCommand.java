@@ -49,7 +49,10 @@ public abstract class ClientCommand extends InterruptibleCommand {
     currentCluster = Optional.of(cluster);
     ApiClient client = newClient(cluster);
     try {
-      run(spec().qualifiedName().matches(".* " + Remedy.OWNER_ONLY_COMMANDS_REGEX) ? switchToOwnerAccount(client).orElse(client) : client);
+      run(
+          spec().qualifiedName().matches(".* " + Remedy.OWNER_ONLY_COMMANDS_REGEX)
+              ? switchToOwnerAccount(client).orElse(client)
+              : client);
     } finally {
       printConsequences();
     }
@@ -67,7 +70,8 @@ public abstract class ClientCommand extends InterruptibleCommand {
                 OUTAGE_RETRY_TIMEOUT,
                 this::printNote)
             .withProxyOf(environment())
-            .failingWhile(cluster.isStopped()).reportingTo(commandOutput::addConsequences);
+            .failingWhile(cluster.isStopped())
+            .reportingTo(commandOutput::addConsequences);
     currentClient = Optional.of(client);
     return client;
   }

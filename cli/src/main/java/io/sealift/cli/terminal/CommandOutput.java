@@ -1,11 +1,11 @@
 package io.sealift.cli.terminal;
 
-import java.util.ArrayList;
-import io.sealift.protocol.api.Consequence;
 import io.sealift.client.ApiJson;
 import io.sealift.client.report.ExitCode;
+import io.sealift.protocol.api.Consequence;
 import io.sealift.protocol.message.TextSanitizer;
 import java.io.PrintWriter;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.IntSupplier;
@@ -26,7 +26,7 @@ public final class CommandOutput {
   private CommandSpec command = CommandSpec.create();
 
   private boolean hasPrinted;
-private final List<Consequence> consequences = new ArrayList<>();
+  private final List<Consequence> consequences = new ArrayList<>();
   private IntSupplier columns = () -> Integer.MAX_VALUE;
 
   /**

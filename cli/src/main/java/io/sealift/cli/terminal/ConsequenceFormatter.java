@@ -1,10 +1,11 @@
 package io.sealift.cli.terminal;
 
-import java.util.LinkedHashMap;
 import io.sealift.model.ShortList;
-import java.util.stream.Collectors;
 import io.sealift.protocol.api.Consequence;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.stream.Collectors;
+
 /** Formats the coordinator's list of consequences, which the command line never computes itself. */
 public final class ConsequenceFormatter {
   private ConsequenceFormatter() {}
@@ -16,7 +17,9 @@ public final class ConsequenceFormatter {
             Collectors.groupingBy(
                 entry -> entry.kind().text(),
                 LinkedHashMap::new,
-                Collectors.mapping(entry -> hints.appendRemedy(entry.text(), entry.remedy()), Collectors.toList())))
+                Collectors.mapping(
+                    entry -> hints.appendRemedy(entry.text(), entry.remedy()),
+                    Collectors.toList())))
         .values()
         .stream()
         .flatMap(lines -> ShortList.lines(lines).stream())

@@ -43,7 +43,8 @@ record UnreleasedNameChecks(ClusterState state) {
             && versions
                 .rule()
                 .filter(rule ->
-                    (rule.manual() && waiting.get().isTrusted() && !waiting.get().isHeld()) || !waiting.get().needsApproval())
+                    (rule.manual() && waiting.get().isTrusted() && !waiting.get().isHeld())
+                        || !waiting.get().needsApproval())
                 .isPresent();
     if (unreleased.isEmpty() || (hasLatest && (waiting.isEmpty() || isUpToRule))) {
       return Optional.empty();

@@ -149,8 +149,10 @@ public final class DirectRestCalls {
         services.auditLogger().begin(route.spec().action(), exchange.requestId(), Optional.empty());
     Map<String, String> own = new HashMap<>(query);
     own.keySet().retainAll(route.spec().query());
-    RequestedChange change = RequestedChange.of(route.spec().takesConditions() ? query : Map.of(), List.of());
-var call = new RestCall(
+    RequestedChange change =
+        RequestedChange.of(route.spec().takesConditions() ? query : Map.of(), List.of());
+    var call =
+        new RestCall(
             caller,
             caller.account(),
             AccessRight.accessKey(caller.accessKeyId()),
@@ -159,8 +161,13 @@ var call = new RestCall(
             path,
             own,
             Buffer.buffer(body),
-            audit, change, services);
-    return RestRequestDispatcher.runEndpoint(Impersonation.forOwner(call, Optional.ofNullable(query.get(Impersonation.PARAMETER))), route.handler()).thenApply(change::addTo);
+            audit,
+            change,
+            services);
+    return RestRequestDispatcher.runEndpoint(
+            Impersonation.forOwner(call, Optional.ofNullable(query.get(Impersonation.PARAMETER))),
+            route.handler())
+        .thenApply(change::addTo);
   }
 
   private static <T> T stub(Class<T> type, Map<String, Object> answers) {

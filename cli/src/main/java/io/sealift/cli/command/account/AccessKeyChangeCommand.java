@@ -1,10 +1,8 @@
 package io.sealift.cli.command.account;
 
-import io.sealift.protocol.api.Empty;
-import io.sealift.cli.command.DryRunOption;
-import picocli.CommandLine.Mixin;
 import io.sealift.cli.argument.UrlPathIdValidator;
 import io.sealift.cli.command.ClientCommand;
+import io.sealift.cli.command.DryRunOption;
 import io.sealift.client.ApiClient;
 import io.sealift.client.RestFailure;
 import io.sealift.client.report.CommandFailure;
@@ -20,6 +18,7 @@ import io.sealift.protocol.api.AccountApi.DisableRequest;
 import io.sealift.protocol.api.AccountApi.DisabledAccessKey;
 import io.sealift.protocol.api.AccountApi.ImportedVersion;
 import io.sealift.protocol.api.AccountApi.UndoneRecords;
+import io.sealift.protocol.api.Empty;
 import io.sealift.protocol.api.Remedy;
 import java.io.IOException;
 import java.time.Instant;
@@ -27,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /** A command that changes one access key. */
@@ -37,17 +37,18 @@ public abstract class AccessKeyChangeCommand extends ClientCommand {
   @Parameters(index = "1", paramLabel = "KEY", description = "The access key's id.")
   private String accessKeyId = "";
 
-@Mixin DryRunOption dryRun = new DryRunOption();
+  @Mixin DryRunOption dryRun = new DryRunOption();
 
   /** {@code account key-enable}: enables a disabled access key. */
   @Command(description = "Enable an access key.")
   public static final class Enable extends AccessKeyChangeCommand {
     @Override
     protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
-      if (dryRun.preview(client, commandOutput, AccountApi.ENABLE_ACCESS_KEY.of(account(), key()), new Empty())) {
-return;
-}
-client.call(AccountApi.ENABLE_ACCESS_KEY.of(account(), key()));
+      if (dryRun.preview(
+          client, commandOutput, AccountApi.ENABLE_ACCESS_KEY.of(account(), key()), new Empty())) {
+        return;
+      }
+      client.call(AccountApi.ENABLE_ACCESS_KEY.of(account(), key()));
       siteSync().await();
       printResult(Map.of("accessKeyId", key()), Map.of());
     }
@@ -59,9 +60,9 @@ client.call(AccountApi.ENABLE_ACCESS_KEY.of(account(), key()));
     @Override
     protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
       var deleteRoute = AccountApi.DELETE_ACCESS_KEY.of(account(), key());
-if (dryRun.preview(client, commandOutput, deleteRoute, new Empty())) {
-return;
-}
+      if (dryRun.preview(client, commandOutput, deleteRoute, new Empty())) {
+        return;
+      }
 
       List<RegionId> scope = regionsInScope(client);
       client.call(deleteRoute);
@@ -77,9 +78,10 @@ return;
     @Override
     protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
       var disableRoute = AccountApi.DISABLE_ACCESS_KEY.of(account(), key());
-if (dryRun.preview(client, commandOutput, disableRoute, new DisableRequest(Optional.empty()))) {
-return;
-}
+      if (dryRun.preview(
+          client, commandOutput, disableRoute, new DisableRequest(Optional.empty()))) {
+        return;
+      }
 
       List<RegionId> scope = regionsInScope(client);
       DisabledAccessKey disabled = client.call(disableRoute, new DisableRequest(Optional.empty()));

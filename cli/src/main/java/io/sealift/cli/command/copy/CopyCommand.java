@@ -66,7 +66,7 @@ public final class CopyCommand extends AbstractJobWatchingCommand {
     CopyRequest request = options.request(submitClient, kind, original);
     if (options.dryRun()) {
       exitWith(printPlan(submitClient.call(JobApi.PLAN_JOB, request), request.region()));
-commandOutput.takeConsequenceLines().forEach(commandOutput::line);
+      commandOutput.takeConsequenceLines().forEach(commandOutput::line);
       return;
     }
     String name = options.nameFor(original);
@@ -114,7 +114,7 @@ commandOutput.takeConsequenceLines().forEach(commandOutput::line);
     ShortList.lines(submitted.jobs().keySet().stream().map(id -> "job: " + id).toList())
         .forEach(commandOutput::line);
     printConsequences();
-if (!wait) {
+    if (!wait) {
       commandOutput.result(submitted.accepted(), result);
       suggest("follow it", "job watch", submitted.accepted().jobId());
       return;

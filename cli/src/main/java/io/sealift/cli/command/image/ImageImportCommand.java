@@ -267,7 +267,7 @@ public final class ImageImportCommand extends AbstractJobWatchingCommand {
         waitReasons().set("");
 
         new ImportMessages(response, request, hints()).decisionLines().forEach(this::printNote);
-printConsequences();
+        printConsequences();
         return response;
       } catch (RestFailure e) {
         if (!e.is(RefusalReason.IMPORT_RUNNING)) {

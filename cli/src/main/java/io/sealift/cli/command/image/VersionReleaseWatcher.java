@@ -218,8 +218,12 @@ record VersionReleaseWatcher(
       showProgress(version, pendingCopies, lastReasonByRegion);
     }
     boolean isManual = rule.filter(NameJson.Rule::manual).isPresent();
-    if (rule.isEmpty() ? version.state().is(VersionState.WAITING) : version.approval().isPresent() && !isManual) {
-      throw failure("is not released until you run: " + hints.command("image release", name + ":" + versionNumber));
+    if (rule.isEmpty()
+        ? version.state().is(VersionState.WAITING)
+        : version.approval().isPresent() && !isManual) {
+      throw failure(
+          "is not released until you run: "
+              + hints.command("image release", name + ":" + versionNumber));
     }
     boolean waitsOnlyForRule =
         rule.flatMap(NameJson.Rule::pilots).isPresent()

@@ -1,14 +1,14 @@
 package io.sealift.cli.command.key;
 
-import io.sealift.protocol.api.Empty;
-import io.sealift.cli.command.DryRunOption;
 import io.sealift.cli.argument.ResourceArgument;
 import io.sealift.cli.argument.ResourceResolver;
 import io.sealift.cli.command.ClientCommand;
+import io.sealift.cli.command.DryRunOption;
 import io.sealift.cli.command.OperationWaiter;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.protocol.api.ApiRoute;
+import io.sealift.protocol.api.Empty;
 import io.sealift.protocol.api.KeyApi;
 import io.sealift.protocol.api.KeyApi.KeyDeletion;
 import io.sealift.protocol.api.OperationAccepted;
@@ -32,15 +32,17 @@ public final class KeyLifecycleCommand extends ClientCommand {
 
   @Mixin private DryRunOption dryRun = new DryRunOption();
 
-public KeyLifecycleCommand(ApiRoute<?, OperationAccepted> route) {
-    this.route = new ApiRoute<>(route.method(), route.path(), route.responseType(), route.repeatable());
+  public KeyLifecycleCommand(ApiRoute<?, OperationAccepted> route) {
+    this.route =
+        new ApiRoute<>(route.method(), route.path(), route.responseType(), route.repeatable());
   }
 
   @Override
   protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
     String keyId = key.id(client, ResourceResolver.Kind.KEY);
     boolean isDeletion = route.path().equals(KeyApi.SCHEDULE_KEY_DELETION.path());
-    Object request = isDeletion ? new KeyDeletion(spec().findOption("--days").<Integer>getValue()) : new Empty();
+    Object request =
+        isDeletion ? new KeyDeletion(spec().findOption("--days").<Integer>getValue()) : new Empty();
     if (dryRun.preview(client, commandOutput, route.of(keyId), request)) {
       return;
     }
@@ -71,6 +73,5 @@ public KeyLifecycleCommand(ApiRoute<?, OperationAccepted> route) {
             : operation.result().orElse("");
     commandOutput.result(new Result(keyId, spec().name(), result, isPending), laggingSites);
     commandOutput.line(result);
-    
   }
 }

@@ -47,7 +47,10 @@ public final class RegionRemoveCommand extends ClientCommand {
       if (!losses.hubOf().isEmpty()) {
         commandOutput.line("A hub cannot be removed while regions fetch from it.");
       } else {
-        commandOutput.addConsequences(client.dryRun(RegionApi.REMOVE_REGION.of(id), new RemovalQuery(Optional.of(true))).consequences());
+        commandOutput.addConsequences(
+            client
+                .dryRun(RegionApi.REMOVE_REGION.of(id), new RemovalQuery(Optional.of(true)))
+                .consequences());
         commandOutput.takeConsequenceLines().forEach(commandOutput::line);
         if (!force && (!losses.onlyCopies().isEmpty() || losses.offlineLimit())) {
           commandOutput.line("The removal needs --force.");
@@ -74,7 +77,7 @@ public final class RegionRemoveCommand extends ClientCommand {
                     losses.region(), losses.images(), losses.keys(), losses.holds(), losses.jobs())
                 .map(Object::toString)
                 .toList()));
-    
+
     if (!losses.rules().isEmpty()) {
       commandOutput.line("named in the replication rule of " + ShortList.of(losses.rules()));
     }

@@ -1,9 +1,9 @@
 package io.sealift.cli.command.version;
 
-import io.sealift.cli.command.DryRunOption;
 import io.sealift.cli.argument.ResourceArgument;
 import io.sealift.cli.argument.ResourceResolver;
 import io.sealift.cli.command.ClientCommand;
+import io.sealift.cli.command.DryRunOption;
 import io.sealift.client.ApiClient;
 import io.sealift.client.ImageNames;
 import io.sealift.client.report.CommandFailure;
@@ -47,16 +47,17 @@ public final class ImageDeleteCommand extends ClientCommand {
 
   @Mixin private DryRunOption dryRun = new DryRunOption();
 
-@Override
+  @Override
   protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
     if (!allVersions && ResourceResolver.Kind.IMAGE.mayBeIdPrefix(image.name())) {
       String id = image.id(client, ResourceResolver.Kind.IMAGE);
       if (id.startsWith(image.name())) {
         ImageDeletion deletion = new ImageDeletion(flag(keepSnapshots), flag(force));
         if (dryRun.preview(client, commandOutput, ImageApi.DELETE_IMAGE.of(id), deletion)) {
-return;
-}
-commandOutput.result(client.call(ImageApi.DELETE_IMAGE.of(id), deletion), warnOfLaggingSites());
+          return;
+        }
+        commandOutput.result(
+            client.call(ImageApi.DELETE_IMAGE.of(id), deletion), warnOfLaggingSites());
         commandOutput.line("deleted " + id);
         return;
       }
@@ -74,9 +75,9 @@ commandOutput.result(client.call(ImageApi.DELETE_IMAGE.of(id), deletion), warnOf
             Optional.of(keepSnapshots),
             flag(force));
     if (dryRun.preview(client, commandOutput, VersionApi.DELETE_VERSIONS, deletion)) {
-return;
-}
-VersionsDeleted deleted = client.call(VersionApi.DELETE_VERSIONS, deletion);
+      return;
+    }
+    VersionsDeleted deleted = client.call(VersionApi.DELETE_VERSIONS, deletion);
     commandOutput.result(deleted, warnOfLaggingSites());
     commandOutput.line(
         "deleted %s%s: %s"

@@ -1,13 +1,12 @@
 package io.sealift.cli.command.version;
 
-import io.sealift.protocol.api.Consequence;
-import io.sealift.cli.command.DryRunOption;
 import io.sealift.cli.argument.DurationArgumentParser;
 import io.sealift.cli.argument.EncryptionKeyChoice;
 import io.sealift.cli.argument.RegionResolver;
 import io.sealift.cli.argument.TargetRegionArgument;
 import io.sealift.cli.argument.TrustedPublishersOption;
 import io.sealift.cli.command.ClientCommand;
+import io.sealift.cli.command.DryRunOption;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.QuantityFormat;
@@ -15,6 +14,7 @@ import io.sealift.client.trust.TrustedKeysFile;
 import io.sealift.model.Plurals;
 import io.sealift.model.RegionId;
 import io.sealift.model.ShortList;
+import io.sealift.protocol.api.Consequence;
 import io.sealift.protocol.api.NameJson;
 import io.sealift.protocol.api.NameJson.RuleRegion;
 import io.sealift.protocol.api.VersionApi;
@@ -141,7 +141,6 @@ public final class ImageReplicateCommand extends ClientCommand {
 
   @Mixin private DryRunOption dryRun = new DryRunOption();
 
-
   @Option(names = "--stop", description = "Remove the rule. All images stay, and none is released.")
   private boolean stop;
 
@@ -182,10 +181,10 @@ public final class ImageReplicateCommand extends ClientCommand {
     }
     if (stop) {
       NameChoice choice = new NameChoice(ImageNameLookup.reference(client, name));
-if (dryRun.preview(client, commandOutput, VersionApi.STOP_REPLICATION, choice)) {
-return;
-}
-NameJson imageName = client.call(VersionApi.STOP_REPLICATION, choice);
+      if (dryRun.preview(client, commandOutput, VersionApi.STOP_REPLICATION, choice)) {
+        return;
+      }
+      NameJson imageName = client.call(VersionApi.STOP_REPLICATION, choice);
       siteSync().await();
       commandOutput.result(imageName);
       commandOutput.line(
@@ -207,12 +206,14 @@ NameJson imageName = client.call(VersionApi.STOP_REPLICATION, choice);
     }
     commandOutput.result(plan);
     print(plan);
-// The plan has these in more detail.
-commandOutput.omitConsequences(Consequence.Kind.VERSION_EXPIRES);
-ApprovalNotes.pilotsWithoutHosts(plan.after()).ifPresent(this::printNote);
+    // The plan has these in more detail.
+    commandOutput.omitConsequences(Consequence.Kind.VERSION_EXPIRES);
+    ApprovalNotes.pilotsWithoutHosts(plan.after()).ifPresent(this::printNote);
     List<RegionId> after = ruleRegions(plan.after());
     String effect =
-        dryRun.isSet() ? " would leave the rule" : " is no longer in the rule, and gets no new copies";
+        dryRun.isSet()
+            ? " would leave the rule"
+            : " is no longer in the rule, and gets no new copies";
     List<RegionId> droppedRegions =
         before.stream().filter(region -> !after.contains(region)).toList();
     if (ShortList.isLong(droppedRegions)) {
@@ -328,7 +329,7 @@ ApprovalNotes.pilotsWithoutHosts(plan.after()).ifPresent(this::printNote);
     plan.after().rule().flatMap(NameJson.Rule::versionCost).ifPresent(this::printCost);
     String auxiliaryVerb = dryRun.isSet() ? "would" : "will";
     print(plan.copies(), auxiliaryVerb + " copy " + name, "to", "");
-    
+
     List<String> deletions = new ArrayList<>();
     Set<Integer> deleted = new LinkedHashSet<>(plan.deletions());
     for (VersionJson version : plan.after().versions()) {

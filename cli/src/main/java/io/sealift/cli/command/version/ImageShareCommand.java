@@ -1,8 +1,8 @@
 package io.sealift.cli.command.version;
 
-import io.sealift.cli.command.DryRunOption;
 import io.sealift.cli.argument.ResourceResolver;
 import io.sealift.cli.command.ClientCommand;
+import io.sealift.cli.command.DryRunOption;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.protocol.api.ImageName;
@@ -27,7 +27,7 @@ public final class ImageShareCommand extends ClientCommand {
 
   @Mixin private DryRunOption dryRun = new DryRunOption();
 
-@Override
+  @Override
   protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
     if (share.accounts().isEmpty()) {
       throw CommandFailure.usage(
@@ -36,9 +36,9 @@ public final class ImageShareCommand extends ClientCommand {
     ShareChange change =
         new ShareChange(share.reference(client), Optional.of(share.accounts()), Optional.empty());
     if (dryRun.preview(client, commandOutput, VersionApi.CHANGE_SHARES, change)) {
-return;
-}
-SharesChanged response = client.call(VersionApi.CHANGE_SHARES, change);
+      return;
+    }
+    SharesChanged response = client.call(VersionApi.CHANGE_SHARES, change);
     String image = response.image();
     String extent =
         ImageName.hasVersion(image) ? "in all regions" : "all versions, also future ones";

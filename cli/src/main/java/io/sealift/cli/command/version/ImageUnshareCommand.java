@@ -1,7 +1,7 @@
 package io.sealift.cli.command.version;
 
-import io.sealift.cli.command.DryRunOption;
 import io.sealift.cli.command.ClientCommand;
+import io.sealift.cli.command.DryRunOption;
 import io.sealift.client.ApiClient;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.protocol.api.VersionApi;
@@ -27,13 +27,13 @@ public final class ImageUnshareCommand extends ClientCommand {
 
   @Mixin private DryRunOption dryRun = new DryRunOption();
 
-@Override
+  @Override
   protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
     if (share.accounts().isEmpty()) {
       String image = share.reference(client);
-if (dryRun.preview(client, commandOutput, VersionApi.DROP_SHARE, new ShareDrop(image))) {
-return;
-}
+      if (dryRun.preview(client, commandOutput, VersionApi.DROP_SHARE, new ShareDrop(image))) {
+        return;
+      }
 
       commandOutput.result(
           client.call(VersionApi.DROP_SHARE, new ShareDrop(image)), warnOfLaggingSites());
@@ -42,9 +42,9 @@ return;
       ShareChange change =
           new ShareChange(share.reference(client), Optional.empty(), Optional.of(share.accounts()));
       if (dryRun.preview(client, commandOutput, VersionApi.CHANGE_SHARES, change)) {
-return;
-}
-SharesChanged response = client.call(VersionApi.CHANGE_SHARES, change);
+        return;
+      }
+      SharesChanged response = client.call(VersionApi.CHANGE_SHARES, change);
       commandOutput.result(response, warnOfLaggingSites());
       commandOutput.line(
           "%s is not shared with %s"

@@ -73,7 +73,10 @@ record SiteImageListing(SiteImageCatalog catalog, Optional<String> search) {
         versions.size(),
         Optional.empty(),
         List.of(),
-        versions.stream().map(SiteImageListing::toVersionJson).toList(), Optional.empty(), Optional.empty(), Optional.empty());
+        versions.stream().map(SiteImageListing::toVersionJson).toList(),
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty());
   }
 
   private static VersionJson toVersionJson(SiteImage siteImage) {

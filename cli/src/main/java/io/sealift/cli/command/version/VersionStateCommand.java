@@ -1,29 +1,26 @@
 package io.sealift.cli.command.version;
 
-import picocli.CommandLine.Mixin;
-import io.sealift.cli.command.DryRunOption;
 import io.sealift.cli.argument.ResourceResolver;
 import io.sealift.cli.command.ClientCommand;
+import io.sealift.cli.command.DryRunOption;
 import io.sealift.client.ApiClient;
 import io.sealift.client.ImageNames;
 import io.sealift.client.RestFailure;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ExitCode;
-import io.sealift.model.ShortList;
 import io.sealift.protocol.api.ApiRoute;
 import io.sealift.protocol.api.ImageJson;
 import io.sealift.protocol.api.NameJson;
-import io.sealift.protocol.api.Remedy;
 import io.sealift.protocol.api.VersionApi;
 import io.sealift.protocol.api.VersionApi.VersionChange;
 import io.sealift.protocol.api.VersionJson;
 import io.sealift.protocol.api.VersionJson.VersionState;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
 
 /**
@@ -42,8 +39,7 @@ public class VersionStateCommand extends ClientCommand {
       description = "The version, as web:7 or web@DIGEST, or the id of one of its images.")
   private String versionArgument = "";
 
-@Mixin private DryRunOption dryRun = new DryRunOption();
-
+  @Mixin private DryRunOption dryRun = new DryRunOption();
 
   /**
    * Creates a command that calls {@code route}.
@@ -63,10 +59,15 @@ public class VersionStateCommand extends ClientCommand {
   final void change(ApiClient client, String version)
       throws IOException, InterruptedException, CommandFailure {
     if (dryRun.isSet()) {
-      dryRun.preview(client, commandOutput, route, new VersionChange(ImageNameLookup.reference(client, version), force()));
+      dryRun.preview(
+          client,
+          commandOutput,
+          route,
+          new VersionChange(ImageNameLookup.reference(client, version), force()));
       return;
     }
-ImageJson image; try {
+    ImageJson image;
+    try {
       image = new ResourceResolver(client).image(version, Optional.empty()).image();
     } catch (CommandFailure | RestFailure e) {
       boolean isMissing =
@@ -106,7 +107,7 @@ ImageJson image; try {
                     : outcome,
                 ImageVersionTable.describeLatest(imageName)));
     printConsequences();
-}
+  }
 
   private Map<String, Object> awaitSites(NameJson imageName, int number)
       throws InterruptedException {

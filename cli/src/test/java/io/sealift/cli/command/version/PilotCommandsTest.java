@@ -67,7 +67,7 @@ class PilotCommandsTest extends WithCoordinator {
   void silenceIsAProblemOnlyAfterTheTime() {
     assertThat(run("image replicate web --release-after 4h").err())
         .contains("a host runs 'image follow' in south");
-imported("web");
+    imported("web");
     assertThat(run("status --json").out()).doesNotContain("RELEASE_HELD");
 
     json("image replicate web --release-after 0s");
@@ -78,7 +78,8 @@ imported("web");
   void aDryRunShowsThatTheWaitingVersionStillNeedsAUser() {
     report(2, Optional.empty());
     assertThat(run("image replicate web --release-after 0s --dry-run").out())
-        .contains("web:2 stays unreleased", "after your test").doesNotContain("its release follows");
+        .contains("web:2 stays unreleased", "after your test")
+        .doesNotContain("its release follows");
   }
 
   @Test

@@ -1,6 +1,5 @@
 package io.sealift.coordinator.api.rest;
 
-import io.sealift.protocol.api.VersionJson;
 import io.sealift.coordinator.account.AccessKeyRestrictions;
 import io.sealift.coordinator.account.CallerIdentity;
 import io.sealift.coordinator.command.CatalogCommand.SnapshotRetention;
@@ -48,6 +47,7 @@ import io.sealift.protocol.api.VersionApi.VersionChange;
 import io.sealift.protocol.api.VersionApi.VersionDeletion;
 import io.sealift.protocol.api.VersionApi.VersionSignature;
 import io.sealift.protocol.api.VersionApi.VersionsDeleted;
+import io.sealift.protocol.api.VersionJson;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -192,7 +192,9 @@ public record ImageNamesResource(ImageNameReader nameReader) {
       }
     }
     return new ReplicationPlan(
-        withoutReleaseTimes(nameReader.json(versions, nameRecord.rule(), Integer.MAX_VALUE, call.now()), held), copies,
+        withoutReleaseTimes(
+            nameReader.json(versions, nameRecord.rule(), Integer.MAX_VALUE, call.now()), held),
+        copies,
         releases,
         deletions,
         regionDeletions);
@@ -205,7 +207,14 @@ public record ImageNamesResource(ImageNameReader nameReader) {
             .map(version ->
                 held.contains(name.name() + ":" + version.version())
                     ? version.withApproval(
-                        version.approval().map(wait -> new VersionJson.Approval(wait.since(), wait.pilots(), Optional.empty(), wait.obstacles())))
+                        version
+                            .approval()
+                            .map(wait ->
+                                new VersionJson.Approval(
+                                    wait.since(),
+                                    wait.pilots(),
+                                    Optional.empty(),
+                                    wait.obstacles())))
                     : version)
             .toList());
   }

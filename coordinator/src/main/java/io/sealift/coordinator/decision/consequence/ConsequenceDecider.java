@@ -115,14 +115,14 @@ public record ConsequenceDecider(
   /** Returns the names that the command may have affected, each with its changed versions. */
   private SortedMap<ImageNameId, Set<Integer>> affectedNames() {
     SortedMap<ImageNameId, Set<Integer>> names = new TreeMap<>();
-    Function<ImageNameId, Set<Integer>> numbers =
-        name -> names.computeIfAbsent(name, _ -> new TreeSet<>());
+    Consumer<ImageNameId> addName = name -> names.putIfAbsent(name, new TreeSet<>());
+    Consumer<VersionId> addVersion = id -> names.computeIfAbsent(id.nameId(), _ -> new TreeSet<>()).add(id.number());
     boolean affectsAllRules = false;
     for (Entity entity : changes().touched(savepoint).toList()) {
       switch (entity) {
-        case Image image -> numbers.apply(image.version().nameId()).add(image.version().number());
-        case Version version -> numbers.apply(version.id().nameId()).add(version.number());
-        case ImageNameRecord name -> numbers.apply(name.id());
+        case Image image -> addVersion.accept(image.version());
+        case Version version -> addVersion.accept(version.id());
+        case ImageNameRecord name -> addName.accept(name.id());
         case Region _,
             RegionSettings _,
             Account _,
@@ -136,7 +136,7 @@ public record ConsequenceDecider(
     if (affectsAllRules) {
       state().names().withRules().stream()
           .filter(name -> new ImageVersions(state(), name).unreleased().findAny().isPresent())
-          .forEach(numbers::apply);
+          .forEach(addName);
     }
     return names;
   }
