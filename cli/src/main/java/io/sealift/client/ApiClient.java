@@ -134,7 +134,7 @@ public final class ApiClient {
       OutageTracker outage,
       ProxySettings proxies,
       Callbacks callbacks) {
-this.callbacks = callbacks;
+    this.callbacks = callbacks;
     this.proxies = proxies;
     this.settings = settings;
     this.socketFactory = socketFactory;
@@ -144,29 +144,35 @@ this.callbacks = callbacks;
 
   /** Returns a copy with a longer retry timeout, for work that outlasts a coordinator restart. */
   public ApiClient withTimeout(Duration newTimeout) {
-    return new ApiClient(
-        settings, socketFactory, newTimeout, outage, proxies, callbacks);
+    return new ApiClient(settings, socketFactory, newTimeout, outage, proxies, callbacks);
   }
 
   /** Returns a copy that fails calls while {@code stopped}: an attacker may hold the port. */
   public ApiClient failingWhile(BooleanSupplier stopped) {
     return new ApiClient(
-        settings, socketFactory, timeout, outage, proxies, new Callbacks(stopped, callbacks.onConsequences()));
+        settings,
+        socketFactory,
+        timeout,
+        outage,
+        proxies,
+        new Callbacks(stopped, callbacks.onConsequences()));
   }
 
   /** Returns a copy that passes on the consequences that the answers to its changes list. */
   public ApiClient reportingTo(Consumer<List<Consequence>> listener) {
-    return new ApiClient(settings, socketFactory, timeout, outage, proxies, new Callbacks(callbacks.isStopped(), listener));
-  }
-
-  /** The same client, with the proxy that these environment variables name. */
-  public ApiClient withProxyOf(Map<String, String> environment) {
     return new ApiClient(
         settings,
         socketFactory,
         timeout,
         outage,
-        new ProxySettings(environment), callbacks);
+        proxies,
+        new Callbacks(callbacks.isStopped(), listener));
+  }
+
+  /** The same client, with the proxy that these environment variables name. */
+  public ApiClient withProxyOf(Map<String, String> environment) {
+    return new ApiClient(
+        settings, socketFactory, timeout, outage, new ProxySettings(environment), callbacks);
   }
 
   public ProxySettings proxies() {

@@ -41,6 +41,7 @@ import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -116,7 +117,8 @@ public record ConsequenceDecider(
   private SortedMap<ImageNameId, Set<Integer>> affectedNames() {
     SortedMap<ImageNameId, Set<Integer>> names = new TreeMap<>();
     Consumer<ImageNameId> addName = name -> names.putIfAbsent(name, new TreeSet<>());
-    Consumer<VersionId> addVersion = id -> names.computeIfAbsent(id.nameId(), _ -> new TreeSet<>()).add(id.number());
+    Consumer<VersionId> addVersion =
+        id -> names.computeIfAbsent(id.nameId(), _ -> new TreeSet<>()).add(id.number());
     boolean affectsAllRules = false;
     for (Entity entity : changes().touched(savepoint).toList()) {
       switch (entity) {

@@ -56,7 +56,10 @@ final class RightConsequences {
     });
     before.forEach((id, right) -> {
       if (!after.containsKey(id)) {
-        list.add(Consequence.of(Kind.RIGHT_ENDS, right.subject(), right.ended())); } }); return List.copyOf(list);
+        list.add(Consequence.of(Kind.RIGHT_ENDS, right.subject(), right.ended()));
+      }
+    });
+    return List.copyOf(list);
   }
 
   /**
