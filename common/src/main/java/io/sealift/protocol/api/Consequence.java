@@ -17,6 +17,8 @@ public record Consequence(
     LATEST_CHANGES,
     /** The pilots of a rule use another version. */
     PILOT_VERSION_CHANGES,
+    /** The hosts of a region that lacks the latest version use another one. */
+    REGION_VERSION_CHANGES,
     /** A version loses its last usable copy. */
     LAST_COPY_GOES,
     /** A region loses its copy of a pinned version, or of the one that its hosts use. */

@@ -42,6 +42,7 @@ record NameConsequences(
         list.addAll(arrival(facts.version()));
       }
       old.flatMap(earlier -> statusChange(earlier.version(), facts.version())).ifPresent(list::add);
+      old.ifPresent(earlier -> list.addAll(changesBehindLatest(earlier.version(), facts)));
     }
     after.expired().forEach((number, regions) -> expiry(number, regions).ifPresent(list::add));
     if (before.rule().isPresent() && after.rule().isEmpty() && !after.hasVersions()) {
@@ -145,6 +146,33 @@ record NameConsequences(
         .toList();
   }
 
+  /** A region that lacks the latest version follows the release or withdrawal of an older one. */
+  private List<Consequence> changesBehindLatest(Version old, VersionFacts facts) {
+    boolean isReleased = facts.version().has(Status.RELEASED);
+    if (isReleased == old.has(Status.RELEASED)
+        || facts.number() >= (isReleased ? after : before).latestNumber()) {
+      return List.of();
+    }
+    Map<String, List<RegionId>> regionsByChange = new TreeMap<>();
+    for (RegionId region : facts.stored()) {
+      int offered = versions.latestIn(region).map(image -> image.version().number()).orElse(0);
+      if (offered <= facts.number()) {
+        regionsByChange
+            .computeIfAbsent(
+                isReleased ? "change to " + version(offered) : fallback(region),
+                _ -> new ArrayList<>())
+            .add(region);
+      }
+    }
+    return regionsByChange.entrySet().stream()
+        .map(entry ->
+            Consequence.of(
+                Kind.REGION_VERSION_CHANGES,
+                name(),
+                "hosts in %s %s".formatted(ShortList.of(entry.getValue()), entry.getKey())))
+        .toList();
+  }
+
   private List<Consequence> losses(VersionFacts old, Optional<VersionFacts> remaining) {
     String version = version(old.number());
     List<RegionId> stored = remaining.map(VersionFacts::stored).orElse(List.of());
@@ -190,13 +218,17 @@ record NameConsequences(
         && versions.isOfferedIn(old.version(), region)
         && versions
             .latestIn(region)
-            .filter(image -> image.version().number() >= old.number())
+            .filter(image ->
+                image.version().number() > old.number()
+                    || (image.version().number() == old.number()
+                        && !ImageVersions.isFailedOrLost(image)))
             .isEmpty();
   }
 
   private String fallback(RegionId region) {
     return versions
         .latestIn(region)
+        .filter(image -> !ImageVersions.isFailedOrLost(image))
         .map(image -> "go back to " + version(image.version().number()))
         .orElse("get no version of " + name());
   }

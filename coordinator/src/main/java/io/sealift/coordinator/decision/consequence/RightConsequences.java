@@ -39,9 +39,13 @@ final class RightConsequences {
     SortedSet<String> keys = new TreeSet<>();
     changes
         .touched(savepoint)
-        .filter(entity ->
-            entity instanceof Account || entity instanceof Share || entity instanceof Region)
-        .forEach(entity -> keys.add(entity.key()));
+        .forEach(entity -> {
+          switch (entity) {
+            case Account _, Share _, Region _ -> keys.add(entity.key());
+            case SuspendedRight.SuspendedRegion site -> keys.add(Region.KIND + site.region());
+            default -> {}
+          }
+        });
     if (keys.isEmpty()) {
       return List.of();
     }
@@ -84,7 +88,7 @@ final class RightConsequences {
       switch (entity) {
         case Account account ->
             account.accessKeys().stream()
-                .filter(key -> state.accessKeys().isValid(key.id()))
+                .filter(key -> key.enabled() && state.accessKeys().isValid(key.id()))
                 .forEach(
                     key -> rights.put(key.id(), accessKey(account, key, known.contains(key.id()))));
         case Share share -> rights.put(share.key(), share(state, share));

@@ -257,15 +257,18 @@ public record VersionLifecycle(DecisionContext context) implements Decider {
       return;
     }
     ImageVersions versions = new ImageVersions(state(), version.id().nameId());
-    boolean needsApproval =
-        newStatus == Status.READY
-            && (version.isHeld() || versions.rule().filter(ReplicationRule::manual).isPresent());
+    boolean isManual = versions.rule().filter(ReplicationRule::manual).isPresent();
+    boolean needsApproval = newStatus == Status.READY && (version.isHeld() || isManual);
+    // The rule may be gone when the withdrawal ends, so the version records that it was unapproved.
+    boolean isHeld =
+        version.isHeld()
+            || (isManual && newStatus == Status.WITHDRAWN && !version.has(Status.RELEASED));
     Version updated =
         version
             .withStatus(newStatus)
             .withReadyAt(needsApproval ? Optional.of(now()) : Optional.empty())
             .withPilotSince(Optional.empty())
-            .withHeld(version.held().filter(_ -> newStatus != Status.RELEASED))
+            .withHeld(Optional.of(true).filter(_ -> isHeld && newStatus != Status.RELEASED))
             // No old entry of a view can call this release into question.
             .withRecovery(
                 version

@@ -57,7 +57,7 @@ public record VersionReleaseDecider(DecisionContext context, ImageVersions versi
     // the skipped version for release again.
     versions
         .newestFirst()
-        .filter(version -> !versions.lacksSignature(version))
+        .filter(version -> versions.isReleased(version) || !versions.lacksSignature(version))
         .findFirst()
         .filter(newest -> newest.has(Status.SKIPPED))
         .ifPresent(newest -> versionLifecycle().changeStatus(newest, Status.WAITING));
@@ -191,8 +191,8 @@ public record VersionReleaseDecider(DecisionContext context, ImageVersions versi
   /** Like {@link #release}, but gives no approval that the version still needs. */
   public void undoWithdrawal(Version version) {
     boolean needsApproval =
-        version.needsApproval() || versions.rule().filter(ReplicationRule::manual).isPresent();
-    if (needsApproval && versions.rule().isPresent() && version.number() > latestNumber()) {
+        versions.rule().filter(rule -> rule.manual() || version.needsApproval()).isPresent();
+    if (version.isHeld() || (needsApproval && version.number() > latestNumber())) {
       endWithdrawal(version.number());
     } else {
       release(version, false);
@@ -216,7 +216,8 @@ public record VersionReleaseDecider(DecisionContext context, ImageVersions versi
       versions
           .find(versionNumber)
           .filter(version -> version.has(Status.WITHDRAWN))
-          .ifPresent(version -> reinstate(version, record.firstStatus()));
+          .ifPresent(version ->
+              reinstate(version, version.isHeld() ? Status.WAITING : record.firstStatus()));
       versionLifecycle().updateWithdrawnBuilds(versions.id().version(versionNumber));
     }
   }

@@ -13,12 +13,14 @@ import io.sealift.coordinator.command.ImageVersionCommand;
 import io.sealift.coordinator.command.ImageVersionCommand.VersionAction;
 import io.sealift.coordinator.command.RegionCommand;
 import io.sealift.coordinator.decision.TestName;
+import io.sealift.coordinator.decision.TestPublisher;
 import io.sealift.coordinator.decision.TestRule;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.CommandOutcome;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.Version;
 import io.sealift.model.RegionId;
+import io.sealift.protocol.api.Build;
 import io.sealift.protocol.api.Consequence;
 import io.sealift.protocol.api.HostReportApi;
 import java.time.Duration;
@@ -176,6 +178,23 @@ class ReleaseGuardTest {
   }
 
   @Test
+  void signingASkippedVersionBelowAnUnsignedLatestOneLeavesTheRuleAtRest() {
+    TestPublisher publisher = new TestPublisher();
+    secondVersionUnder(TestRule.to(SOUTH).pilots(SOUTH));
+    web.imported();
+    web.run(VersionAction.RELEASE, "web:3");
+    web.set(new TestRule("web").trust(publisher));
+    Build build = web.image(2, NORTH).build(web.cluster.state).orElseThrow();
+
+    web.run(
+        new ImageVersionCommand.SignVersion(
+            "web:2", publisher.sign(TestName.WEB.version(2).statement(build))));
+
+    assertThat(web.version(2).status()).isEqualTo(Version.Status.SKIPPED);
+    assertThat(web.cluster.last.records()).isEmpty();
+  }
+
+  @Test
   void aChangeThatReleasesNothingHoldsNothing() {
     secondVersionWaitsForTheWest();
 
@@ -186,11 +205,30 @@ class ReleaseGuardTest {
   }
 
   @Test
+  void aVersionThatWasWithdrawnUnapprovedStillNeedsItsApprovalWhenItsRuleHasEnded() {
+    secondVersionUnder(TestRule.to(SOUTH).manual());
+    web.run(VersionAction.WITHDRAW, "web:2");
+    web.run(STOP);
+
+    setStatusOverEcs("Available");
+
+    assertOnlyAUserReleases();
+  }
+
+  @Test
   void makingADeprecatedImageAvailableOverEcsIsNoApproval() {
     secondVersionUnder(TestRule.to(SOUTH).manual());
+
+    setStatusOverEcs("Deprecated", "Available");
+
+    assertOnlyAUserReleases();
+  }
+
+  private void setStatusOverEcs(String... statuses) {
+
     String id = web.image(2, NORTH).imageId().value();
 
-    for (String status : List.of("Deprecated", "Available")) {
+    for (String status : statuses) {
       web.run(
           new CatalogCommand.ModifyImage(
               new CatalogCommand.ImageChange(
@@ -205,8 +243,6 @@ class ReleaseGuardTest {
                   empty(),
                   empty())));
     }
-
-    assertOnlyAUserReleases();
   }
 
   @Test

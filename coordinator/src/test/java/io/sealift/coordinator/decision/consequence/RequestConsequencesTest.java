@@ -14,13 +14,18 @@ import io.sealift.coordinator.command.CommandMessage;
 import io.sealift.coordinator.command.Conditions;
 import io.sealift.coordinator.command.ImageVersionCommand;
 import io.sealift.coordinator.command.ImageVersionCommand.VersionAction;
+import io.sealift.coordinator.command.RegionCommand;
 import io.sealift.coordinator.decision.FakeRegions;
+import io.sealift.coordinator.decision.TestAccounts;
 import io.sealift.coordinator.decision.TestName;
 import io.sealift.coordinator.decision.TestRule;
 import io.sealift.coordinator.policy.Revisions;
+import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.CommandOutcome;
 import io.sealift.coordinator.state.Image;
 import io.sealift.model.KeyId;
+import io.sealift.model.RegionId;
+import io.sealift.protocol.api.AccountRole;
 import io.sealift.protocol.api.Consequence;
 import io.sealift.protocol.api.ConsequenceList;
 import io.sealift.protocol.api.Refusal;
@@ -192,6 +197,61 @@ class RequestConsequencesTest {
         .containsExactly("the rule deletes web:2 in north-1 after its grace period");
     assertThat(consequences(TestName.change(VersionAction.UNPIN, "web:1")))
         .containsExactly("the rule deletes web:1 in north-1 after its grace period");
+  }
+
+  private void southHasTwoOfThreeVersions() {
+    for (int i = 0; i < 2; i++) {
+      web.imported();
+      web.copied("web", FakeRegions.to(SOUTH));
+    }
+    web.imported();
+  }
+
+  @Test
+  void theWithdrawalAndTheReleaseOfAnOlderVersionNameTheRegionsThatUseIt() {
+    southHasTwoOfThreeVersions();
+
+    assertThat(consequences(TestName.change(VersionAction.WITHDRAW, "web:2")))
+        .containsExactly("hosts in south-1 go back to web:1");
+    assertThat(consequences(TestName.change(VersionAction.RELEASE, "web:2")))
+        .containsExactly("hosts in south-1 change to web:2");
+  }
+
+  private List<String> consequencesForAdministrator(Command command) {
+    Account root = TestAccounts.account(Account.FIRST_ADMINISTRATOR, AccountRole.ADMINISTRATOR);
+    web.cluster.state.apply(root.key(), root);
+    return web.cluster.command(root.accountId(), command).consequences().stream()
+        .flatMap(list -> list.consequences().stream())
+        .map(Consequence::text)
+        .toList();
+  }
+
+  @Test
+  void givingUpARegionsDataNamesTheOlderVersionThatItsHostsUse() {
+    southHasTwoOfThreeVersions();
+    web.stop(SOUTH);
+
+    assertThat(
+            consequencesForAdministrator(
+                new RegionCommand.ReplaceMachine(SOUTH, 1, false, empty())))
+        .contains(
+            "south-1 loses its copy of acme/web:2, which stays in north-1; hosts there get no"
+                + " version of acme/web");
+  }
+
+  @Test
+  void aConfirmationListsTheSuspendedAccessKeysAndRegionsThatItEnables() {
+    web.administer(new RegionCommand.AddRegion(new RegionId("east-1"), 1));
+    web.stores.backUp();
+    web.stores.restore();
+
+    assertThat(
+            consequencesForAdministrator(
+                new Command.ConfirmRestore(
+                    List.of(), empty(), Optional.of(List.of("ak-acme", "region:east-1")))))
+        .containsExactly(
+            "access key ak-acme of account acme works again, with all rights of the account",
+            "a machine can work as region east-1");
   }
 
   @Test
