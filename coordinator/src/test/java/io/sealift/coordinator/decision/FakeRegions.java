@@ -122,8 +122,8 @@ public final class FakeRegions {
     journal.addAll(changes.records().entrySet());
   }
 
-  // One batch of one input, as the engine makes it.
-  private void decided(BatchChanges changes) {
+  /** Ends a batch of one input, as the engine does. */
+  public void decided(BatchChanges changes) {
     decider.advance(changes, now.plus(clockError));
     last = changes;
     afterBatch.run();

@@ -25,7 +25,7 @@ public final class TestPublisher {
   }
 
   /** The line of its {@code .pub} file. */
-  String line() {
+  public String line() {
     return "%s %s ci@build".formatted(TYPE, Base64.getEncoder().encodeToString(key()));
   }
 

@@ -88,6 +88,10 @@ record NameFacts(
     return record(number).map(Version::status).orElse(Version.Status.RELEASED);
   }
 
+  boolean isHeld(int number) {
+    return record(number).filter(Version::isHeld).isPresent();
+  }
+
   boolean isPinned(int number) {
     return record(number).filter(Version::pinned).isPresent();
   }

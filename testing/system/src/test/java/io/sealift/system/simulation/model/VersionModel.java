@@ -63,6 +63,7 @@ final class VersionModel {
   private final Map<ImageNameId, Integer> highest = new HashMap<>();
 
   private final Set<VersionId> withdrawnBeforeRestore = new HashSet<>();
+  private final Set<VersionId> releasedBeforeRestore = new HashSet<>();
   private boolean knowsOfRestore;
   private List<NameFacts> earlier;
 
@@ -112,8 +113,9 @@ final class VersionModel {
     for (NameFacts before : previous) {
       NameFacts after = earlier.get(names.indexOf(before.id()));
       if (!after.equals(before)) {
-        rememberWithdrawals(after);
+        rememberDecisions(after);
         checkLatest(state, command, before, after);
+        checkHolds(command, before, after);
         checkImages(state, before, after);
         checkOffers(state, before, after);
         // Retention acts in the batch of the command that has freed a version.
@@ -128,8 +130,10 @@ final class VersionModel {
     }
   }
 
-  private void rememberWithdrawals(NameFacts named) {
+  /** After a restore, a site can prove a decision that the backup lacks. */
+  private void rememberDecisions(NameFacts named) {
     if (!knowsOfRestore) {
+      named.released().forEach(number -> releasedBeforeRestore.add(named.id().version(number)));
       named.numbers().stream()
           .filter(number -> named.status(number) == Status.WITHDRAWN)
           .forEach(number -> withdrawnBeforeRestore.add(new VersionId(named.id(), number)));
@@ -196,6 +200,36 @@ final class VersionModel {
               && withdrawnBeforeRestore.contains(new VersionId(before.id(), before.latest()));
       require(command.isPresent() || isRecovered, "latest went back by itself", before, after);
       note(Seen.ROLLBACK, isByHand);
+    }
+  }
+
+  /** No rule releases a version that a request has held, and stopping a rule releases none. */
+  private void checkHolds(Optional<Command> command, NameFacts before, NameFacts after) {
+    require(
+        !(command.orElse(null) instanceof ImageVersionCommand.StopReplication)
+            || after.latest() == before.latest(),
+        "stopping a rule has changed the latest version",
+        before,
+        after);
+    for (int number : after.numbers()) {
+      require(
+          !before.isHeld(number)
+              || after.isHeld(number)
+              || (knowsOfRestore && releasedBeforeRestore.contains(after.id().version(number)))
+              || (command.orElse(null) instanceof ImageVersionCommand.ChangeVersion change
+                  && change.action() == ImageVersionCommand.VersionAction.RELEASE),
+          "a hold has ended without a release",
+          command,
+          before,
+          after);
+      require(
+          !after.isHeld(number)
+              || before.isHeld(number)
+              || command.isPresent()
+              || after.status(number) == Status.WITHDRAWN,
+          "a version is held without a request",
+          before,
+          after);
     }
   }
 

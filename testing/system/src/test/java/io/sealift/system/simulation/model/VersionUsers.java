@@ -279,6 +279,14 @@ final class VersionUsers {
           .filter(copy -> is(copy, JobState.CANCELLED))
           .forEach(copy -> control(named, copy, Command.Action.RETRY));
       named.rule().ifPresent(rule -> shortenWaits(named, rule));
+      // A version that waited when its rule was stopped or relaxed waits for its user.
+      named.numbers().stream()
+          .filter(number -> named.isHeld(number) && named.status(number) == Version.Status.READY)
+          .forEach(number ->
+              cluster.command(
+                  id.account(),
+                  new ImageVersionCommand.ChangeVersion(
+                      id.name() + ":" + number, VersionAction.RELEASE, false)));
     }
   }
 

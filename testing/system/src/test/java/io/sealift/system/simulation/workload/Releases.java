@@ -227,12 +227,16 @@ final class Releases implements Feature {
     }
   }
 
-  /** After a restore, no automatic rule releases a version that the lost journal had held back. */
+  /**
+   * No rule releases a version that waited when its rule was relaxed. After a restore, no automatic
+   * rule releases a version that the lost journal had held back.
+   */
   private boolean needsApproval(Row row) {
     ReplicationRule rule = versions().rule().orElseThrow();
-    return rule.manual()
-        ? rule.releaseAfterSeconds().isEmpty()
-        : heldBeforeRestore.contains(row.number());
+    return row.isHeld()
+        || (rule.manual()
+            ? rule.releaseAfterSeconds().isEmpty()
+            : heldBeforeRestore.contains(row.number()));
   }
 
   @Override

@@ -53,6 +53,9 @@ final class VersionInvariants implements Feature {
   private final Map<Integer, Instant> supersededSince = new HashMap<>();
   private final Set<Integer> withdrawn = new HashSet<>();
 
+  /** A site can prove these releases after a restore. */
+  private final Set<Integer> released = new HashSet<>();
+
   /** A withdrawal belongs to the content, which a restore may bring back under another number. */
   private final Set<ImageDigest> withdrawnContent = new HashSet<>();
 
@@ -194,6 +197,13 @@ final class VersionInvariants implements Feature {
   private void checkRelease(int number) {
     require(either(list -> !list.isHeld()), "no release before a restore is confirmed");
     boolean isForced = isAsked("release --force", number);
+    require(
+        isForced
+            || isAsked("release", number)
+            || before.row(number).filter(Row::isHeld).isEmpty()
+            || (wasRestored && released.contains(number)),
+        "only a user releases a version that waited when its rule was relaxed");
+    released.add(number);
     for (RegionId region : world.state().regions()) {
       if (!either(list -> list.isUsable(number, region) || !list.requires(region))) {
         require(

@@ -34,6 +34,7 @@ record VersionList(
   /**
    * One version.
    *
+   * @param isHeld whether a request has left its release to a user
    * @param stored the regions whose copy is complete
    * @param usable the regions in {@code stored} with a working store and key
    */
@@ -42,6 +43,7 @@ record VersionList(
       Status status,
       boolean isFinished,
       boolean isPinned,
+      boolean isHeld,
       List<RegionId> stored,
       List<RegionId> usable) {
     boolean isReleased() {
@@ -54,7 +56,7 @@ record VersionList(
           .formatted(
               number,
               isFinished ? status : "unfinished",
-              isPinned ? " pinned" : "",
+              (isPinned ? " pinned" : "") + (isHeld ? " held" : ""),
               stored,
               usable.equals(stored) ? "" : " usable " + usable);
     }
@@ -87,6 +89,7 @@ record VersionList(
         version.status(),
         copies.stream().anyMatch(Image::isFinished),
         version.pinned(),
+        version.isHeld(),
         stored.stream().map(Image::region).toList(),
         stored.stream()
             .filter(image -> UnusableReason.of(state, image).isEmpty())
