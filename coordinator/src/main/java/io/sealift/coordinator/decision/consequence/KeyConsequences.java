@@ -52,15 +52,20 @@ record KeyConsequences(ClusterState state, KeyDescription key, Instant now) {
   }
 
   private Consequence unusable() {
+    List<String> rules =
+        state.names().withRules().stream()
+            .filter(name -> ImageNameRecord.of(state, name).rule().orElseThrow().keyIn(key.region()).equals(KeyReference.of(key.keyId())))
+            .map(ImageNameId::name)
+            .toList();
     List<String> data = data(dependents().images(), dependents().snapshotsWithoutImage());
     return Consequence.of(
         Kind.KEY_UNUSABLE,
         key.keyId(),
-        "%s stops working%s; %s"
+        "%s stops working%s%s; %s"
             .formatted(
                 name(),
                 data.isEmpty() ? "" : ", so nobody can read " + ShortList.of(data) + " there",
-                vmDisks("do not start")));
+                rules.isEmpty() ? "" : "; the rules of %s cannot copy to that region".formatted(ShortList.of(rules)), vmDisks("do not start")));
   }
 
   private Consequence deleted(Operation.KeyChange change) {

@@ -296,12 +296,13 @@ class RequestConsequencesTest {
         .endsWith("Sealift knows of none, but there may be some");
     web.run(
         new CatalogCommand.AddHold(image.imageId(), new UUID(1, 1), "pve", "/vm1.qcow2", "key"));
+web.set(new TestRule("web").key(NORTH, "prod"));
 
-    assertThat(consequences(change.apply(KeyAction.DISABLE)))
+assertThat(consequences(change.apply(KeyAction.DISABLE)))
         .singleElement()
         .asString()
         .contains(
-            "key prod in north-1 stops working, so nobody can read web:1",
+            "key prod in north-1 stops working, so nobody can read web:1", "the rules of web cannot copy",
             "pve:/vm1.qcow2",
             "there may be others");
     assertThat(consequences(change.apply(KeyAction.SCHEDULE_DELETION)))
