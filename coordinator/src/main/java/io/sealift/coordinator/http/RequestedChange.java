@@ -37,7 +37,7 @@ public final class RequestedChange {
   /**
    * Ends a dry run as soon as the engine has answered, so that its endpoint does nothing further.
    */
-  static final class DryRunEnd extends RuntimeException {
+  public static final class DryRunEnd extends RuntimeException {
     DryRunEnd() {
       super(null, null, false, false);
     }

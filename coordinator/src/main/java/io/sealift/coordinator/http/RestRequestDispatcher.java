@@ -5,11 +5,11 @@ import com.fasterxml.jackson.databind.node.MissingNode;
 import io.sealift.coordinator.account.AccessKeyRestrictions;
 import io.sealift.coordinator.account.Authenticator.ReplayEffect;
 import io.sealift.coordinator.audit.RequestAuditRecorder;
-import io.sealift.coordinator.command.Conditions;
 import io.sealift.coordinator.http.RequestHead.BodyFormat;
 import io.sealift.coordinator.http.RequestPipeline.ErrorResponse;
 import io.sealift.coordinator.http.RestAuthenticator.Access;
 import io.sealift.coordinator.http.RestAuthenticator.Caller;
+import io.sealift.coordinator.policy.Revisions;
 import io.sealift.model.AccessRight;
 import io.sealift.model.IdSource;
 import io.sealift.model.release.ReleaseHeader;
@@ -68,10 +68,11 @@ record RestRequestDispatcher(
         allowedParameters.addAll(RequestedChange.PARAMETERS);
       }
       query = head.query().toMapAllowing(allowedParameters);
-      change =
-          spec.takesConditions()
-              ? RequestedChange.of(query, request.headers().getAll("if-match"))
-              : new RequestedChange(Conditions.NONE);
+      List<String> ifMatch = head.isGet() ? List.of() : request.headers().getAll("if-match");
+      if (!spec.takesConditions() && !ifMatch.isEmpty()) {
+        throw Revisions.notApplicable();
+      }
+      change = RequestedChange.of(spec.takesConditions() ? query : Map.of(), ifMatch);
     } catch (RefusedException e) {
       pipeline.write(exchange, response(exchange, e.refusal()));
       return;

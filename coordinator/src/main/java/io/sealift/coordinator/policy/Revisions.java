@@ -16,6 +16,7 @@ import io.sealift.coordinator.state.Share;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.AccountId;
 import io.sealift.model.RegionId;
+import io.sealift.protocol.api.RefusedException;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -28,6 +29,12 @@ import java.util.stream.Stream;
  * change when the cluster only works with the object.
  */
 public record Revisions(ClusterState state) {
+  /** A revision that is ignored would make its sender believe in a check. */
+  public static RefusedException notApplicable() {
+    return RefusedException.invalid(
+        "If-Match", "this request changes no object that has a revision");
+  }
+
   /** A name without a rule has a revision too, so that a new rule cannot replace an unseen one. */
   public String ofRule(ImageNameId name) {
     return RequestFingerprint.shortOf("rule", name, ImageNameRecord.of(state, name).rule());

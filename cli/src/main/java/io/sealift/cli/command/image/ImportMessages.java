@@ -61,6 +61,9 @@ record ImportMessages(ImportAnswer response, ImportRequest request, CommandHintF
     }
     return version()
         + " is up to date"
+        + (image.region().value().equals(request.region())
+            ? ""
+            : " in %s, but %s lacks it".formatted(image.region(), request.region()))
         + (ignored.isEmpty() ? "" : ", and does not get the new " + String.join(" and ", ignored));
   }
 

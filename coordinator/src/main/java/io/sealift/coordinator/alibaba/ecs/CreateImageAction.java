@@ -7,7 +7,6 @@ import io.sealift.coordinator.alibaba.rpc.RpcException;
 import io.sealift.coordinator.alibaba.rpc.RpcParameters;
 import io.sealift.coordinator.command.CatalogCommand.CreateImage;
 import io.sealift.coordinator.command.CatalogCommand.CreateImageRequest;
-import io.sealift.coordinator.policy.catalog.CreateImageValidator;
 import io.sealift.coordinator.state.ExtendedImageAttributes.Traits;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -68,11 +67,7 @@ record CreateImageAction(EcsActionContext context) {
             EcsActionContext.tags(parameters),
             traits(parameters),
             context.clientToken(parameters));
-    if (call.isDryRun()) {
-      throw context.dryRun(state ->
-          CreateImageValidator.create(
-              state, context.policy(), call.account(), request, call.now()));
-    }
+
     return call.send(new CreateImage(request), id -> new ResponseFields().put("ImageId", id));
   }
 

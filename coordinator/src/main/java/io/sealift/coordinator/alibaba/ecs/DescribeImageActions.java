@@ -5,6 +5,7 @@ import io.sealift.coordinator.alibaba.rpc.Paging;
 import io.sealift.coordinator.alibaba.rpc.ResponseFields;
 import io.sealift.coordinator.alibaba.rpc.RpcActionRegistrar;
 import io.sealift.coordinator.alibaba.rpc.RpcCall;
+import io.sealift.coordinator.alibaba.rpc.RpcException;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ImageNameId;
 import io.sealift.coordinator.state.ImageStatusResolver;
@@ -59,7 +60,7 @@ record DescribeImageActions(EcsActionContext context) {
     RegionId region = context.region(call.parameters());
     ImageFilter filter = ImageFilter.of(call.parameters(), region, call.account());
     if (call.isDryRun()) {
-      throw EcsActionContext.dryRunPassed();
+      throw RpcException.dryRunPassed(new ResponseFields());
     }
     return context.read(state -> page(state, call, region, filter));
   }

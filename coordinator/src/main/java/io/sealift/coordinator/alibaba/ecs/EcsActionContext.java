@@ -16,7 +16,6 @@ import io.sealift.model.IdSource;
 import io.sealift.model.RegionId;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** The dependencies and helper methods that the handlers of the Alibaba Cloud ECS API share. */
@@ -48,17 +47,6 @@ public record EcsActionContext(
     return replica.read(query);
   }
 
-  /**
-   * Returns the result of a dry run. As in Alibaba Cloud's API, this is an error even if the
-   * request is valid.
-   *
-   * @param check validates the request against the cluster state, and throws if it is invalid
-   */
-  RpcException dryRun(Consumer<ClusterState> check) {
-    replica.visit(check);
-    return dryRunPassed();
-  }
-
   /** Returns the request's idempotency token, or a new one for a request that names none. */
   public String clientToken(RpcParameters parameters) {
     return parameters.text("ClientToken").orElseGet(() -> "rpc-" + ids.next());
@@ -66,11 +54,6 @@ public record EcsActionContext(
 
   TargetCopy firstTarget(String jobId) {
     return replica.read(state -> state.targets(state.job(jobId).orElseThrow()).get(0));
-  }
-
-  static RpcException dryRunPassed() {
-    return new RpcException(
-        400, "DryRunOperation", "Request validation has been passed with DryRun flag set.");
   }
 
   /**

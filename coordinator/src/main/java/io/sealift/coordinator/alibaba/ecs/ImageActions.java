@@ -14,10 +14,6 @@ import io.sealift.coordinator.command.CatalogCommand.ShareImage;
 import io.sealift.coordinator.command.CatalogCommand.SnapshotRetention;
 import io.sealift.coordinator.command.Command.SubmitCopy;
 import io.sealift.coordinator.command.CopyOption;
-import io.sealift.coordinator.policy.account.CopyKeyRestrictions;
-import io.sealift.coordinator.policy.catalog.ImageChangeValidator;
-import io.sealift.coordinator.policy.copy.CopyRequestValidator;
-import io.sealift.coordinator.policy.retention.DeletionValidator;
 import io.sealift.coordinator.state.Share;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.message.CopyRequest;
@@ -91,10 +87,7 @@ record ImageActions(EcsActionContext context) {
             call.required("ImageId"),
             SnapshotRetention.KEEP,
             call.parameters().flag("Force"));
-    if (call.isDryRun()) {
-      throw context.dryRun(
-          state -> DeletionValidator.requireDeletableImage(state, call.account(), command));
-    }
+
     return call.send(command);
   }
 
@@ -112,9 +105,7 @@ record ImageActions(EcsActionContext context) {
             parameters.text("LicenseType"),
             parameters.text("Features.NvmeSupport"),
             parameters.text("Features.ImdsSupport"));
-    if (call.isDryRun()) {
-      throw context.dryRun(state -> ImageChangeValidator.modify(state, call.account(), change));
-    }
+
     return call.send(new ModifyImage(change));
   }
 
@@ -132,10 +123,7 @@ record ImageActions(EcsActionContext context) {
             parameters.required("ImageId"),
             parameters.list("AddAccount"),
             parameters.list("RemoveAccount"));
-    if (call.isDryRun()) {
-      throw context.dryRun(state ->
-          ImageChangeValidator.checkShare(state, context.policy(), call.account(), command));
-    }
+
     return call.send(command);
   }
 
@@ -143,7 +131,7 @@ record ImageActions(EcsActionContext context) {
     RegionId region = context.region(call.parameters());
     String id = call.required("ImageId");
     if (call.isDryRun()) {
-      throw EcsActionContext.dryRunPassed();
+      throw RpcException.dryRunPassed(new ResponseFields());
     }
     List<Share> shares =
         context
@@ -188,14 +176,7 @@ record ImageActions(EcsActionContext context) {
             .transfer(parameters.text("Transfer"))
             .build();
     Set<CopyOption> options = CopyOption.ECS;
-    if (call.isDryRun()) {
-      throw context.dryRun(state -> {
-        CopyKeyRestrictions.requireCommand(
-            state, call.identity().accessKeyId(), new SubmitCopy(request, options));
-        new CopyRequestValidator(state, context.policy(), 1, call.account())
-            .check(request, options);
-      });
-    }
+
     return call.send(
         new SubmitCopy(request, options),
         job ->

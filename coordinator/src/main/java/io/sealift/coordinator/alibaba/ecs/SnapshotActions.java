@@ -5,6 +5,7 @@ import io.sealift.coordinator.alibaba.rpc.Paging;
 import io.sealift.coordinator.alibaba.rpc.ResponseFields;
 import io.sealift.coordinator.alibaba.rpc.RpcActionRegistrar;
 import io.sealift.coordinator.alibaba.rpc.RpcCall;
+import io.sealift.coordinator.alibaba.rpc.RpcException;
 import io.sealift.coordinator.alibaba.rpc.RpcParameters;
 import io.sealift.coordinator.command.CatalogCommand.CreateSnapshot;
 import io.sealift.coordinator.command.CatalogCommand.CreateSnapshotRequest;
@@ -100,7 +101,7 @@ record SnapshotActions(EcsActionContext context) {
     RegionId region = context.region(parameters);
     SnapshotFilter filter = SnapshotFilter.of(parameters, region, call.account());
     if (call.isDryRun()) {
-      throw EcsActionContext.dryRunPassed();
+      throw RpcException.dryRunPassed(new ResponseFields());
     }
     return context.read(state -> page(state, call, filter));
   }

@@ -37,7 +37,7 @@ public record RpcCall(
   }
 
   public boolean isDryRun() {
-    return parameters.flag("DryRun").orElse(false);
+    return change.conditions().dryRun();
   }
 
   /**

@@ -8,15 +8,27 @@ public final class RpcException extends RefusedException {
   private final int status;
   private final String code;
   private final String reason;
+  private final transient ResponseFields fields;
 
   /**
    * Creates a refusal. The code is spelled as Alibaba Cloud documents it, including misspellings.
    */
   public RpcException(int status, String code, String message) {
+    this(status, code, message, new ResponseFields());
+  }
+
+  private RpcException(int status, String code, String message, ResponseFields fields) {
     super(RefusalReason.INVALID, "", message);
     this.status = status;
     this.code = code;
     this.reason = message;
+    this.fields = fields;
+  }
+
+  /** Alibaba Cloud answers a successful dry run with an error, to which these fields are added. */
+  public static RpcException dryRunPassed(ResponseFields fields) {
+    return new RpcException(
+        400, "DryRunOperation", "Request validation has been passed with DryRun flag set.", fields);
   }
 
   public static RpcException missing(String parameter) {
@@ -44,5 +56,9 @@ public final class RpcException extends RefusedException {
 
   public String reason() {
     return reason;
+  }
+
+  ResponseFields fields() {
+    return fields;
   }
 }

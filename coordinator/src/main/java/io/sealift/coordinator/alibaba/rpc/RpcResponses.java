@@ -45,6 +45,7 @@ final class RpcResponses {
     body.put("HostId", request.host());
     body.put("Code", error.code());
     body.put("Message", error.reason());
+    body.setAll(error.fields().node());
     if (request.product() == AlibabaProduct.KMS) {
       body.put("HttpStatus", error.status());
     }

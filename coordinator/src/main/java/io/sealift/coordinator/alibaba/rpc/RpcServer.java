@@ -20,8 +20,10 @@ import io.vertx.core.Handler;
 import io.vertx.core.http.HttpServerRequest;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
@@ -119,10 +121,17 @@ public final class RpcServer implements Handler<HttpServerRequest> {
             pipeline.services().runtime().instant(),
             request.host(),
             pipeline.services().commands(),
-            new RequestedChange(Conditions.NONE));
+            new RequestedChange(
+                new Conditions(
+                    parameters.flag("DryRun").orElse(false), List.of(), Optional.empty())));
     return pipeline
         .checkReplay(authentication, spec.replayEffect(parameters), audit)
         .thenComposeAsync(admitted -> spec.run(call), workers)
+        .exceptionallyCompose(failure ->
+            CompletableFuture.failedFuture(
+                RequestPipeline.unwrap(failure) instanceof RequestedChange.DryRunEnd
+                    ? RpcException.dryRunPassed(withConsequences(new ResponseFields(), call))
+                    : failure))
         .thenApply(fields ->
             success(exchange, request, spec.name(), withConsequences(fields, call).node(), audit));
   }

@@ -103,8 +103,7 @@ public record ConsequenceDecider(
     Map<String, String> edited =
         changes().readAt(savepoint, () -> new Revisions(state()).editedBy(caller, command));
     if (edited.isEmpty()) {
-      throw RefusedException.invalid(
-          "If-Match", "this request changes no object that has a revision");
+      throw Revisions.notApplicable();
     }
     edited.forEach((object, revision) -> {
       if (!seen.contains(revision)) {
@@ -172,7 +171,6 @@ public record ConsequenceDecider(
     List<ReleaseGuard> guards =
         affectedNames().keySet().stream()
             .map(name -> new ImageVersions(state(), name))
-            .filter(versions -> versions.unreleased().findAny().isPresent())
             .map(versions -> ReleaseGuard.of(versions, now()))
             .toList();
     if (!guards.isEmpty()) {
@@ -182,17 +180,15 @@ public record ConsequenceDecider(
     }
   }
 
-  /** Whether the command's purpose is to approve a version or to add a copy that completes one. */
+  /**
+   * Whether the command's purpose is to approve a version, as a repeated import with a valid key
+   * does.
+   */
   private boolean asksForRelease() {
     return switch (command) {
       case ImageVersionCommand.ChangeVersion change ->
           change.action() == ImageVersionCommand.VersionAction.RELEASE;
-      case ImageVersionCommand.SignVersion _,
-          Command.ConfirmRestore _,
-          Command.SubmitImport _,
-          Command.SubmitCopy _,
-          CatalogCommand.CreateImage _,
-          CatalogCommand.ModifyImage _ ->
+      case ImageVersionCommand.SignVersion _, Command.ConfirmRestore _, Command.SubmitImport _ ->
           true;
       default -> false;
     };

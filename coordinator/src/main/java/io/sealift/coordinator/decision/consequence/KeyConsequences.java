@@ -1,5 +1,8 @@
 package io.sealift.coordinator.decision.consequence;
 
+import io.sealift.coordinator.state.ImageNameRecord;
+import io.sealift.model.KeyReference;
+import io.sealift.coordinator.state.ImageNameId;
 import io.sealift.coordinator.policy.KeyDisplayNames;
 import io.sealift.coordinator.policy.retention.KeyDependents;
 import io.sealift.coordinator.state.Hold;

@@ -1,9 +1,11 @@
 package io.sealift.coordinator.decision.consequence;
 
 import io.sealift.coordinator.decision.consequence.NameOutlook.VersionFacts;
+import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ReplicationRule;
 import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.Version.Status;
+import io.sealift.coordinator.state.VersionId;
 import io.sealift.coordinator.state.cluster.ImageVersions;
 import io.sealift.model.RegionId;
 import io.sealift.model.ShortList;
@@ -141,9 +143,18 @@ record NameConsequences(
                     .formatted(
                         ShortList.of(entry.getValue()),
                         entry.getKey() == 0
-                            ? "stop offering " + name()
+                            ? withoutPilotVersion()
                             : "change to " + version(entry.getKey()))))
         .toList();
+  }
+
+  /** Hosts remove a name only for a withdrawal or a deletion. */
+  private String withoutPilotVersion() {
+    int tested = before.pilotVersion().orElse(0);
+    return versions.find(tested).filter(version -> !version.has(Status.WITHDRAWN)).isPresent()
+        ? "keep %s until you withdraw it, because there is no released version"
+            .formatted(version(tested))
+        : "stop offering " + name();
   }
 
   /** A region that lacks the latest version follows the release or withdrawal of an older one. */
@@ -181,18 +192,10 @@ record NameConsequences(
     if (emptied.isEmpty()) {
       return List.of();
     }
-    if (stored.isEmpty()
-        || (!old.usable().isEmpty() && remaining.orElseThrow().usable().isEmpty())) {
+    List<RegionId> surviving = remaining.map(VersionFacts::surviving).orElse(List.of());
+    if (stored.isEmpty() || (!old.surviving().isEmpty() && surviving.isEmpty())) {
       return List.of(
-          Consequence.of(
-              Kind.LAST_COPY_GOES,
-              version,
-              "%s loses its last %s, in %s"
-                  .formatted(
-                      version,
-                      (stored.isEmpty() ? "" : "usable ")
-                          + (emptied.size() == 1 ? "copy" : "copies"),
-                      ShortList.of(emptied))));
+          Consequence.of(Kind.LAST_COPY_GOES, version, lastCopyText(old, emptied, stored)));
     }
     return emptied.stream()
         .filter(region ->
@@ -208,9 +211,33 @@ record NameConsequences(
                         region,
                         old.version().pinned() ? "the pinned " : "",
                         version,
-                        ShortList.of(stored),
-                        wasUsedIn(region, old) ? "; hosts there " + fallback(region) : "")))
+                        ShortList.of(surviving.isEmpty() ? stored : surviving),
+                        // Hosts go back only if the whole version is withdrawn or deleted.
+                        wasUsedIn(region, old)
+                            ? "; hosts there keep it, but new ones get " + offerIn(region)
+                            : "")))
         .toList();
+  }
+
+  private String lastCopyText(VersionFacts old, List<RegionId> emptied, List<RegionId> stored) {
+    Optional<VersionId> renamed =
+        old.images().stream()
+            .flatMap(id -> versions.state().image(id).stream())
+            .map(Image::version)
+            .filter(id -> !id.equals(old.version().id()))
+            .findFirst();
+    String loss =
+        "%s loses its last %s, in %s"
+            .formatted(
+                version(old.number()),
+                (stored.isEmpty() ? "" : "lasting ") + (emptied.size() == 1 ? "copy" : "copies"),
+                ShortList.of(emptied));
+    return loss
+        + renamed.map(id -> ", which becomes " + prefix + id).orElse("")
+        + (stored.isEmpty()
+            ? ""
+            : "; what remains in %s is damaged, or its key will be deleted"
+                .formatted(ShortList.of(stored)));
   }
 
   private boolean wasUsedIn(RegionId region, VersionFacts old) {
@@ -225,12 +252,21 @@ record NameConsequences(
             .isEmpty();
   }
 
-  private String fallback(RegionId region) {
+  private Optional<String> offeredVersion(RegionId region) {
     return versions
         .latestIn(region)
         .filter(image -> !ImageVersions.isFailedOrLost(image))
-        .map(image -> "go back to " + version(image.version().number()))
-        .orElse("get no version of " + name());
+        .map(image -> version(image.version().number()));
+  }
+
+  private String offerIn(RegionId region) {
+    return offeredVersion(region).orElse("no version");
+  }
+
+  private String fallback(RegionId region) {
+    return offeredVersion(region)
+        .map(version -> "go back to " + version)
+        .orElse("stop offering " + name());
   }
 
   /** Lists what follows from a version that the request puts on its way to a release. */
@@ -274,7 +310,10 @@ record NameConsequences(
 
   private Optional<Consequence> statusChange(Version old, Version version) {
     String subject = version(version.number());
-    if (version.isHeld() && !old.isHeld() && version.status().isOpen()) {
+    if (version.isHeld()
+        && !old.isHeld()
+        && version.status().isOpen()
+        && version.number() > after.latestNumber()) {
       return Optional.of(
           Consequence.of(Kind.RELEASE_HELD, subject, subject + " stays unreleased")
               .remedy("to release it", "image release", subject));

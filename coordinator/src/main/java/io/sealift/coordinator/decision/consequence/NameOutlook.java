@@ -1,12 +1,14 @@
 package io.sealift.coordinator.decision.consequence;
 
 import io.sealift.coordinator.policy.replication.ReleasableVersions;
+import io.sealift.coordinator.policy.retention.KeyDependents;
 import io.sealift.coordinator.policy.retention.RetainedVersions;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.ReplicationRule;
 import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.Version.Status;
 import io.sealift.coordinator.state.cluster.ImageVersions;
+import io.sealift.model.ImageId;
 import io.sealift.model.RegionId;
 import java.time.Instant;
 import java.util.List;
@@ -38,9 +40,16 @@ record NameOutlook(
    *
    * @param stored the regions with a finished copy that is not lost
    * @param usable those of them whose copy can be read
+   * @param surviving those of them whose copy is intact, and whose key is not scheduled for
+   *     deletion
    */
   record VersionFacts(
-      Version version, boolean isFinished, List<RegionId> stored, List<RegionId> usable) {
+      Version version,
+      boolean isFinished,
+      List<RegionId> stored,
+      List<RegionId> usable,
+      List<RegionId> surviving,
+      List<ImageId> images) {
     static VersionFacts of(ImageVersions versions, Version version) {
       List<Image> stored =
           versions
@@ -51,7 +60,9 @@ record NameOutlook(
           version,
           versions.isFinished(version),
           regions(stored.stream()),
-          regions(stored.stream().filter(versions::seemsUsable)));
+          regions(stored.stream().filter(versions::seemsUsable)),
+          regions(stored.stream().filter(image -> KeyDependents.survives(versions.state(), image))),
+          stored.stream().map(Image::imageId).toList());
     }
 
     private static List<RegionId> regions(Stream<Image> images) {

@@ -56,7 +56,12 @@ record ReleaseGuard(
       return Stream.empty();
     }
     if (rule.isEmpty() || approvesMoreEasily(old.get(), rule.get())) {
-      return versions.unreleased().map(Version::id);
+      // Also those below the latest version, which a rollback can put in front again.
+      return versions
+          .newestFirst()
+          .filter(version ->
+              !version.has(Version.Status.RELEASED) && !version.has(Version.Status.WITHDRAWN))
+          .map(Version::id);
     }
     List<VersionId> intended = due(versions, withWaitsOf(old.get(), rule.get()), now);
     // A version that was unsigned is due because the rule trusts its signer, which is an approval.

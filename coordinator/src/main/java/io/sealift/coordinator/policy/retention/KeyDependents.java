@@ -89,10 +89,20 @@ public record KeyDependents(ClusterState state, KeyId key) {
         .distinct();
   }
 
-  private boolean survives(Image copy) {
+  /** Whether a copy can still be read after all scheduled deletions of keys. */
+  public static boolean survives(ClusterState state, Image copy) {
     return copy.status() == ImageStatus.AVAILABLE
         && isRecoverable(UnusableReason.of(state, copy))
+        && copy.disks(state).noneMatch(disk -> awaitsDeletion(state, disk.keyReference()));
+  }
+
+  private boolean survives(Image copy) {
+    return survives(state, copy)
         && copy.disks(state).map(Snapshot::keyReference).noneMatch(this::isDoomed);
+  }
+
+  private static boolean awaitsDeletion(ClusterState state, KeyReference key) {
+    return state.unusableKeyState(key).equals(Optional.of(KeyState.PENDING_DELETION));
   }
 
   /** A copy under a disabled key survives, because that key can be enabled again. */
@@ -101,7 +111,6 @@ public record KeyDependents(ClusterState state, KeyId key) {
   }
 
   private boolean isDoomed(KeyReference other) {
-    return other.equals(KeyReference.of(key))
-        || state.unusableKeyState(other).equals(Optional.of(KeyState.PENDING_DELETION));
+    return other.equals(KeyReference.of(key)) || awaitsDeletion(state, other);
   }
 }

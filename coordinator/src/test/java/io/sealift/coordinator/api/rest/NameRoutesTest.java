@@ -516,4 +516,30 @@ final class NameRoutesTest extends WithApi {
         .anyMatch(text -> text.startsWith("web:4 becomes the latest version in place of web:3"))
         .contains("db has no latest version, so hosts stop offering it");
   }
+
+  @Test
+  void anEcsDryRunListsTheConsequencesAndChangesNothing() throws Exception {
+    RpcClient rpc = new RpcClient(api);
+    AccessKey key = ApiFixture.ALICE_KEY;
+
+    JsonNode answer =
+        rpc.get(
+                RpcClient.signed(
+                    key,
+                    "GET",
+                    rpc.old(
+                        key,
+                        "DeleteImage",
+                        "RegionId",
+                        "east",
+                        "ImageId",
+                        "m-aliceweb3east",
+                        "DryRun",
+                        "true")))
+            .json();
+
+    assertThat(answer.path("Code").asText()).isEqualTo("DryRunOperation");
+    assertThat(answer.findValuesAsText("Kind")).containsExactly("LATEST_CHANGES", "LAST_COPY_GOES");
+    assertThat(web().path("latest").asInt()).isEqualTo(3);
+  }
 }

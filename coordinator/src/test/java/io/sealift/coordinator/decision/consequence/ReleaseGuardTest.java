@@ -270,4 +270,43 @@ class ReleaseGuardTest {
     assertThat(web.availableIn(WEST)).contains(2);
     assertOnlyAUserReleases();
   }
+
+  private void thirdVersionOvertakesTheUnapprovedSecond() {
+    secondVersionUnder(TestRule.to(SOUTH).manual());
+    web.imported();
+    web.run(VersionAction.RELEASE, "web:3");
+  }
+
+  @Test
+  void deprecatingTheLatestVersionOverEcsReleasesNoOlderUnapprovedOne() {
+    thirdVersionOvertakesTheUnapprovedSecond();
+    web.set(new TestRule("web").automatic());
+
+    web.run(
+        new CatalogCommand.ModifyImage(
+            new CatalogCommand.ImageChange(
+                NORTH.value(),
+                web.image(3, NORTH).imageId().value(),
+                empty(),
+                empty(),
+                Optional.of("Deprecated"),
+                empty(),
+                empty(),
+                empty(),
+                empty(),
+                empty())));
+
+    assertOnlyAUserReleases();
+  }
+
+  @Test
+  void anUnapprovedVersionBelowTheLatestStaysSoAfterItsRuleIsStopped() {
+    thirdVersionOvertakesTheUnapprovedSecond();
+
+    web.run(STOP);
+    web.run(VersionAction.ROLLBACK, "web:3");
+    web.set(TestRule.to(SOUTH));
+
+    assertOnlyAUserReleases();
+  }
 }

@@ -157,8 +157,8 @@ class RequestConsequencesTest {
 
     assertThat(consequences(TestName.delete("web:2", Optional.of(SOUTH), false)))
         .containsExactly(
-            "south-1 loses its copy of web:2, which stays in north-1; hosts there go back to"
-                + " web:1");
+            "south-1 loses its copy of web:2, which stays in north-1; hosts there keep it, but new"
+                + " ones get web:1");
   }
 
   @Test
@@ -235,8 +235,8 @@ class RequestConsequencesTest {
             consequencesForAdministrator(
                 new RegionCommand.ReplaceMachine(SOUTH, 1, false, empty())))
         .contains(
-            "south-1 loses its copy of acme/web:2, which stays in north-1; hosts there get no"
-                + " version of acme/web");
+            "south-1 loses its copy of acme/web:2, which stays in north-1; hosts there keep it, but"
+                + " new ones get no version");
   }
 
   @Test
@@ -296,13 +296,14 @@ class RequestConsequencesTest {
         .endsWith("Sealift knows of none, but there may be some");
     web.run(
         new CatalogCommand.AddHold(image.imageId(), new UUID(1, 1), "pve", "/vm1.qcow2", "key"));
-web.set(new TestRule("web").key(NORTH, "prod"));
+    web.set(new TestRule("web").key(NORTH, "prod"));
 
-assertThat(consequences(change.apply(KeyAction.DISABLE)))
+    assertThat(consequences(change.apply(KeyAction.DISABLE)))
         .singleElement()
         .asString()
         .contains(
-            "key prod in north-1 stops working, so nobody can read web:1", "the rules of web cannot copy",
+            "key prod in north-1 stops working, so nobody can read web:1",
+            "the rules of web cannot copy",
             "pve:/vm1.qcow2",
             "there may be others");
     assertThat(consequences(change.apply(KeyAction.SCHEDULE_DELETION)))
@@ -420,5 +421,23 @@ assertThat(consequences(change.apply(KeyAction.DISABLE)))
 
     assertThat(outcome.refusal().map(Refusal::field)).contains("If-Match");
     assertThat(web.version(1).pinned()).isFalse();
+  }
+
+  @Test
+  void aCopyWhoseKeyWillBeDeletedDoesNotCountAsOneThatStays() {
+    KeyId north = web.key(NORTH, "kn");
+    KeyId south = web.key(SOUTH, "ks");
+    web.imported(
+        ACME,
+        web.request("web", Optional.of(true), empty(), empty())
+            .withKeyId(Optional.of(north.value())));
+    web.copied("web", FakeRegions.to(SOUTH, Optional.of(true), Optional.of(south.value())));
+    web.run(new Command.ChangeKey(south.value(), KeyAction.SCHEDULE_DELETION, Optional.of(7)));
+    web.run(new Command.ChangeKey(north.value(), KeyAction.DISABLE, empty()));
+
+    assertThat(
+            dryRun(TestName.delete("web:1", Optional.of(NORTH), false))
+                .subjects(Consequence.Kind.LAST_COPY_GOES))
+        .containsExactly("web:1");
   }
 }
