@@ -59,12 +59,10 @@ nav:
       - docs/guides/clients.md
   - Performance: docs/performance.md
   - Reference:
-      - docs/reference/agent-http.md
       - docs/reference/alerts.md
       - docs/reference/ecs-api.md
       - docs/reference/api-compatibility.md
       - docs/reference/audit-and-traces.md
-      - docs/reference/code-map.md
       - docs/reference/command-line.md
       - docs/reference/compatibility.md
       - docs/reference/containers.md
@@ -79,25 +77,27 @@ nav:
       - docs/reference/notifications.md
       - docs/reference/operations.md
       - docs/reference/problems.md
-      - docs/reference/promises.md
       - docs/reference/rest-api.md
       - docs/reference/access.md
       - docs/reference/s3.md
       - docs/reference/scrub.md
       - docs/reference/sites.md
       - docs/reference/deployment.md
-      - docs/reference/formats.md
-      - docs/reference/container-images.md
-      - docs/reference/threat-model.md
-      - docs/reference/transfer.md
       - docs/reference/image-server.md
   - Development:
       - CONTRIBUTING.md
       - ARCHITECTURE.md
-      - docs/contributing/testing.md
-      - docs/contributing/formats-and-libraries.md
-      - docs/contributing/documentation.md
-      - docs/contributing/releasing.md
+      - docs/dev/testing.md
+      - docs/dev/formats-and-libraries.md
+      - docs/dev/documentation.md
+      - docs/dev/releasing.md
+      - docs/dev/code-map.md
+      - docs/dev/promises.md
+      - docs/dev/threat-model.md
+      - docs/dev/formats.md
+      - docs/dev/transfer.md
+      - docs/dev/agent-http.md
+      - docs/dev/container-images.md
       - docs/dev/restore.md
       - docs/dev/templates.md
       - docs/decisions/README.md

@@ -33,7 +33,7 @@ jobs:
       - name: Check the program's own number and the public key, and take the notes from the changelog
         run: |
           grep -Fx "version=${TAG#v}" common/src/main/resources/io/sealift/model/release/release.properties
-          test -s deploy/dist/apt-keys.asc || { echo 'see "The signing key" in docs/contributing/releasing.md' && exit 1; }
+          test -s deploy/dist/apt-keys.asc || { echo 'see "The signing key" in docs/dev/releasing.md' && exit 1; }
           deploy/dist/release-notes "${TAG#v}" "$GITHUB_SERVER_URL/$GH_REPO/blob/$TAG" <CHANGELOG.md >"notes-$(uname -m).md"
       - run: mvn -B -ntp -Pdist -DskipTests package
       - name: Try the Debian package

@@ -1,5 +1,5 @@
 # One stage for each foreign image. A stand-in may lack what its original has, but never the reverse, because a test
-# would then pass with something that users do not have. docs/reference/container-images.md lists the sources.
+# would then pass with something that users do not have. docs/dev/container-images.md lists the sources.
 
 FROM debian:13-slim AS packages
 RUN apt-get install --update -y --no-install-recommends busybox

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The script in {@code docs/reference/formats.md} computes the same digests as Sealift. */
+/** The script in {@code docs/dev/formats.md} computes the same digests as Sealift. */
 @Tag("gate")
 class DigestScriptTest {
   private static final int BLOCK = 512 << 10;
@@ -42,7 +42,7 @@ class DigestScriptTest {
   }
 
   private static String page() throws IOException {
-    return Files.readString(Path.of("../docs/reference/formats.md"));
+    return Files.readString(Path.of("../docs/dev/formats.md"));
   }
 
   private static String script() throws IOException {

@@ -24,8 +24,8 @@ import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * The transfers of a user, written from docs/reference/agent-http.md alone. It needs only AES-GCM
- * and HTTP. It sends all its messages in advance.
+ * The transfers of a user, written from docs/dev/agent-http.md alone. It needs only AES-GCM and
+ * HTTP. It sends all its messages in advance.
  */
 public record UserCalls(TestRegion region) {
   public static final int BLOCK_LIST = 1;

@@ -8,7 +8,7 @@ import java.util.HexFormat;
 
 /**
  * A hash that identifies the plain bytes of one disk. It does not depend on the file format, the
- * region, the key or compression. {@code docs/reference/formats.md} defines it.
+ * region, the key or compression. {@code docs/dev/formats.md} defines it.
  *
  * @param value {@code sld1-} and 64 lower-case hexadecimal digits
  */

@@ -11,7 +11,7 @@ import java.util.List;
 
 /**
  * A hash that identifies an image's content: the plain bytes of all its disks, in order. It is not
- * the SHA-256 of a file, so it has its own prefix. {@code docs/reference/formats.md} defines it.
+ * the SHA-256 of a file, so it has its own prefix. {@code docs/dev/formats.md} defines it.
  *
  * @param value {@code sl1-} and 64 lower-case hexadecimal digits
  */

@@ -7,8 +7,8 @@
  * backups, can therefore verify them without a secret. Sites pin the public key, and accept a new
  * one only if its predecessor has signed it.
  *
- * <p>The roles decide what a backup contains, and when it is made. {@code
- * docs/reference/formats.md} defines the files.
+ * <p>The roles decide what a backup contains, and when it is made. {@code docs/dev/formats.md}
+ * defines the files.
  */
 @NullMarked
 package io.sealift.operations.backup;

@@ -1,8 +1,8 @@
 package io.sealift.coordinator.backup;
 
 /**
- * Version 1 of the backup file, as docs/reference/formats.md describes it. Numbers are big-endian.
- * {@code bytes} means the length in 4 bytes, followed by the bytes:
+ * Version 1 of the backup file, as docs/dev/formats.md describes it. Numbers are big-endian. {@code
+ * bytes} means the length in 4 bytes, followed by the bytes:
  *
  * <pre>
  * "SLJB" ‖ 01

@@ -25,8 +25,7 @@ import java.util.Optional;
  * {"manifest":BODY,"hmac":"HEX"}}, and a line feed.
  *
  * <p>The HMAC covers the exact bytes of BODY in the file, so no canonical form of JSON is needed.
- * The text around BODY has only one valid spelling. {@code docs/reference/formats.md} lists the
- * fields.
+ * The text around BODY has only one valid spelling. {@code docs/dev/formats.md} lists the fields.
  */
 public final class ManifestCodec {
   /** The longest file that is accepted, in bytes. 32,768 segments need 9 to 19 MiB. */

@@ -34,8 +34,8 @@ import java.util.Arrays;
  * </pre>
  *
  * <p>The lengths of compressed blocks can identify a known file. So the table is encrypted, and the
- * padding hides their exact sum. {@code docs/reference/formats.md} describes the key derivations
- * and the authenticated data.
+ * padding hides their exact sum. {@code docs/dev/formats.md} describes the key derivations and the
+ * authenticated data.
  */
 final class SegmentFormat {
   static final int MAGIC = 0x534C5347;

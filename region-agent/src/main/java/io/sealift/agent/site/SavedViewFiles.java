@@ -35,9 +35,9 @@ import java.util.function.Predicate;
 
 /**
  * The files in which an agent saves its site's view across restarts (see {@code
- * docs/reference/formats.md}). They are encrypted under the region's key ring, so a writer of the
- * store cannot plant an access key. Each page has its own file, so a change writes little. Used by
- * one thread at a time.
+ * docs/dev/formats.md}). They are encrypted under the region's key ring, so a writer of the store
+ * cannot plant an access key. Each page has its own file, so a change writes little. Used by one
+ * thread at a time.
  */
 final class SavedViewFiles implements AutoCloseable {
 

@@ -19,9 +19,9 @@ import javax.crypto.spec.GCMParameterSpec;
 import javax.crypto.spec.SecretKeySpec;
 
 /**
- * Decodes segment files and manifests as {@code docs/reference/formats.md} describes them, with
- * nothing but the JDK's cryptography, zstd and a JSON parser. It uses no class of the product
- * except to call zstd: it shows that the page is complete and the product true to it.
+ * Decodes segment files and manifests as {@code docs/dev/formats.md} describes them, with nothing
+ * but the JDK's cryptography, zstd and a JSON parser. It uses no class of the product except to
+ * call zstd: it shows that the page is complete and the product true to it.
  */
 final class IndependentDecoder {
   private final byte[] dataKey;

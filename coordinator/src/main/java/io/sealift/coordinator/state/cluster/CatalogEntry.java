@@ -38,7 +38,7 @@ import java.util.regex.Pattern;
 /**
  * The catalogue metadata that is embedded in a snapshot's manifest at commit time, so that the
  * snapshot and its image can be recovered without the journal. A coordinator signs the entry,
- * because the region could otherwise alter it. docs/reference/formats.md lists the fields.
+ * because the region could otherwise alter it. docs/dev/formats.md lists the fields.
  *
  * @param profile the snapshot's own attributes; present only if it was copied or taken without an
  *     image

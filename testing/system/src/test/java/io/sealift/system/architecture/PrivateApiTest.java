@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Compares the code with the table "Private parts of libraries" in docs/contributing. */
+/** Compares the code with the table "Private parts of libraries" in docs/dev. */
 @Tag("gate")
 class PrivateApiTest {
   private static final Pattern PRIVATE =
@@ -26,7 +26,7 @@ class PrivateApiTest {
   @Test
   void theTableNamesExactlyTheClassesThatUsePrivateParts() throws IOException {
     List<String> listed =
-        Files.readAllLines(Path.of("../../docs/contributing/formats-and-libraries.md")).stream()
+        Files.readAllLines(Path.of("../../docs/dev/formats-and-libraries.md")).stream()
             .dropWhile(line -> !line.startsWith("| class | private part |"))
             .skip(2)
             .takeWhile(line -> line.startsWith("|"))

@@ -44,7 +44,7 @@ class MarkdownTest {
     assertThat(shipped.resolve("docs/guides/producers.md"))
         .content()
         .contains("](../../deploy/producers/copy_image.py)");
-    assertThat(shipped.resolve("docs/reference/code-map.md"))
+    assertThat(shipped.resolve("docs/dev/code-map.md"))
         .content()
         .contains("alerts.yml (`deploy/prometheus/rules/alerts.yml` in the source code)");
   }

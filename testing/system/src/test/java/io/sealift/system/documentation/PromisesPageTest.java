@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 /** Each promise of the README and each invariant names a test that runs. */
 class PromisesPageTest {
-  private static final String PAGE = "docs/reference/promises.md";
+  private static final String PAGE = "docs/dev/promises.md";
   private static final String QUOTATION = "(?m)^- \"(.*)\"";
 
   private static String read(String page) throws IOException {

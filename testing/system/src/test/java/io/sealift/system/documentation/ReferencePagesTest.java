@@ -38,7 +38,7 @@ class ReferencePagesTest {
 
   @Test
   void theCodeMapListsAllPackages() throws IOException {
-    String name = "reference/code-map.md";
+    String name = "dev/code-map.md";
     String written =
         Files.readString(DOCS.resolve(name)).replaceAll("(?s)(\n## Packages\n).*", "$1");
     isUpToDate(name, written + PackageList.write(Path.of("../..")));

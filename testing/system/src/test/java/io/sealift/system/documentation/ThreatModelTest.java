@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 class ThreatModelTest {
   @Test
   void eachClaimNamesATestThatRuns() throws IOException {
-    String page = Files.readString(Path.of("../../docs/reference/threat-model.md"));
+    String page = Files.readString(Path.of("../../docs/dev/threat-model.md"));
     List<String> problems = new ArrayList<>(TestIndex.ofAllModules().problemsIn(page));
     boolean claims = false;
     for (String line : page.lines().toList()) {

@@ -9,7 +9,7 @@ import java.util.Map;
 /**
  * Requires a new salt for each segment file, also for an unfinished one. Nonces are counters, so
  * two files with one data key and one salt would use the same nonces. The layout is that of
- * docs/reference/formats.md.
+ * docs/dev/formats.md.
  */
 final class SaltCheck {
   private static final int MAGIC = 0x534C5347;
