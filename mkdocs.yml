@@ -100,5 +100,12 @@ nav:
       - docs/dev/container-images.md
       - docs/dev/restore.md
       - docs/dev/templates.md
-      - docs/decisions/README.md
+      - Reasons for the design:
+          - docs/dev/design/cluster.md
+          - docs/dev/design/transfer.md
+          - docs/dev/design/images.md
+          - docs/dev/design/sites.md
+          - docs/dev/design/security.md
+          - docs/dev/design/recovery.md
+          - docs/dev/design/releases.md
   - CHANGELOG.md

@@ -97,7 +97,7 @@ x-broker-environment: &broker-environment
   KAFKA_GROUP_MIN_SESSION_TIMEOUT_MS: 1000
   KAFKA_GROUP_CONSUMER_MIN_SESSION_TIMEOUT_MS: 1000
   KAFKA_GROUP_CONSUMER_MIN_HEARTBEAT_INTERVAL_MS: 200
-  # An agent is lost after three heartbeats. Their interval must stay at 5 s: docs/decisions/0001.
+  # An agent is lost after three heartbeats. Their interval must stay at 5 s: docs/dev/design/cluster.md.
   KAFKA_GROUP_SHARE_MIN_SESSION_TIMEOUT_MS: 15000
   KAFKA_GROUP_SHARE_SESSION_TIMEOUT_MS: 15000
   # Each agent is a member of its region's group.

@@ -91,7 +91,7 @@ java_options() {
     "up "* | "demo "* | "coordinator "* | "region-agent "* | "kafka "*)
       is_server=yes
       options+=(-Xms256m -Xmx1g -XX:MaxDirectMemorySize=768m)
-      # The second compiler must leave the processor to the first copies: see decision 0038.
+      # C2 must leave the processor to the first copies: see docs/dev/design/transfer.md.
       options+=(-XX:Tier4InvocationThreshold=60000 -XX:Tier4CompileThreshold=60000) ;;
     "restore "*)
       # It decrypts the whole journal, and starts the broker of a stopped cluster.

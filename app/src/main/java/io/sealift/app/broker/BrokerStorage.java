@@ -35,7 +35,7 @@ final class BrokerStorage {
   /**
    * The {@code metadata.version} with which new Kafka storage is formatted. It is pinned instead of
    * following the Kafka library, so that the previous Sealift release can still use the storage.
-   * Decision record 36 says when to raise it.
+   * docs/dev/design/releases.md says when to raise it.
    */
   static final MetadataVersion METADATA_VERSION = MetadataVersion.IBP_4_4_IV2;
 

@@ -6,7 +6,9 @@ import org.apache.kafka.server.common.MetadataVersion;
 import org.junit.jupiter.api.Test;
 
 class BrokerStorageTest {
-  /** If a new Kafka breaks this test, see decision 36. Do not change the level here. */
+  /**
+   * If a new Kafka breaks this test, see docs/dev/design/releases.md. Do not change the level here.
+   */
   @Test
   void thisKafkaSupportsTheLevelOfTheFirstRelease() {
     assertThat(MetadataVersion.IBP_4_4_IV2)

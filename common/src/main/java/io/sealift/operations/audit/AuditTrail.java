@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * another, so that neither can push out the other. {@link AuditRateLimiter} limits both for each
  * account. Accepted actions above the limit go into a third file. If a record cannot be written, it
  * goes into the application log as an error, and the action continues. The reason is in {@code
- * docs/decisions/0007-audit-log.md}. Safe for use by many threads.
+ * docs/dev/design/security.md}. Safe for use by many threads.
  */
 public final class AuditTrail implements AutoCloseable {
   /** The logger for records if there is no audit file. */

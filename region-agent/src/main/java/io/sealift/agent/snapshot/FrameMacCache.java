@@ -11,7 +11,7 @@ import java.util.function.BooleanSupplier;
 /**
  * Remembers a segment's passed checks as {@link FrameMac}s. It reads those of the older version,
  * and saves those of the reused blocks for the newer one. This is the only way in which a block is
- * stored without being hashed again: see decision 0043. Used by one thread at a time.
+ * stored without being hashed again: see docs/dev/design/transfer.md. Used by one thread at a time.
  */
 final class FrameMacCache implements BlockCheckCache {
   private final FrameMac frameMac;

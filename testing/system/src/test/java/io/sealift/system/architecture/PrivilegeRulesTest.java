@@ -8,8 +8,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Keeps the rules of decision 0040 in the package {@code privilege}. Read it before you extend a
- * list.
+ * Keeps the rules of docs/dev/design/security.md in the package {@code privilege}. Read it before
+ * you extend a list.
  */
 @Tag("gate")
 class PrivilegeRulesTest {

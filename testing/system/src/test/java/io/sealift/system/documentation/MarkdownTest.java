@@ -86,10 +86,7 @@ class MarkdownTest {
     String index = Files.readString(docs.resolve("README.md"));
 
     assertThat(pages())
-        .filteredOn(page ->
-            page.startsWith(docs)
-                && !page.startsWith(docs.resolve("decisions"))
-                && !page.endsWith("README.md"))
+        .filteredOn(page -> page.startsWith(docs) && !page.endsWith("README.md"))
         .allSatisfy(page -> assertThat(index).contains("(" + docs.relativize(page) + ")"));
   }
 
