@@ -63,6 +63,7 @@ nav:
       - docs/reference/ecs-api.md
       - docs/reference/api-compatibility.md
       - docs/reference/audit-and-traces.md
+      - docs/reference/commands.md
       - docs/reference/command-line.md
       - docs/reference/compatibility.md
       - docs/reference/containers.md
@@ -78,6 +79,7 @@ nav:
       - docs/reference/operations.md
       - docs/reference/problems.md
       - docs/reference/rest-api.md
+      - docs/reference/rest-operations.md
       - docs/reference/access.md
       - docs/reference/s3.md
       - docs/reference/scrub.md

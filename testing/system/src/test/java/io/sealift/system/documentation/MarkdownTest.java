@@ -25,7 +25,7 @@ class MarkdownTest {
       Pattern.compile("(?m)(?:]\\(|^\\[[^]]+]: )(?!https?:)([^)#\\s]*)#?([^)\\s]*)");
 
   private static final List<String> GENERATED =
-      List.of("api-compatibility.md", "configuration.md", "metrics.md");
+      List.of("api-compatibility.md", "commands.md", "configuration.md", "metrics.md");
   private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.+)$");
 
   @Test

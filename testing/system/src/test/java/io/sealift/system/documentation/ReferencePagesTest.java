@@ -60,8 +60,16 @@ class ReferencePagesTest {
   }
 
   @Test
-  void theOpenApiDocumentIsUpToDate() throws IOException {
-    isUpToDate(OPEN_API, OpenApiPage.write(Path.of("../..")));
+  void theCommandsPageIsUpToDate() throws IOException {
+    isUpToDate("reference/commands.md", CommandsPage.write());
+  }
+
+  @Test
+  void theOpenApiDocumentAndItsPageAreUpToDate() throws IOException {
+    String document = OpenApiPage.write(Path.of("../.."));
+
+    isUpToDate(OPEN_API, document);
+    isUpToDate("reference/rest-operations.md", RestOperationsPage.write(document));
   }
 
   /** The example that the test suite runs is the one that users read. */
