@@ -21,28 +21,6 @@ final class CommandsPage {
   /** An option that this many commands have with the same meaning is explained only once. */
   private static final int COMMON = 15;
 
-  private static final String PAGE =
-      """
-      # Commands
-
-      <!-- Generated from the declarations in the code; do not edit. -->
-
-      `sealift help COMMAND` shows the same text with examples, and each command accepts `--help`.
-      [The command line](command-line.md) explains how a command finds its cluster and its region.
-
-      | command | purpose |
-      |---|---|
-      %s
-      ## Exit codes
-
-      | code | meaning |
-      |---|---|
-      %s
-      ## Common options
-
-      %s%s\
-      """;
-
   private CommandsPage() {}
 
   static String write() {
@@ -58,13 +36,33 @@ final class CommandsPage {
             .map(Map.Entry::getKey)
             .toList();
 
-    return PAGE.formatted(
-        children(program).map(CommandsPage::indexRow).collect(joining()),
-        Stream.of(ExitCode.values())
-            .map(code -> "| %d | %s |\n".formatted(code.value(), code.meaning()))
-            .collect(joining()),
-        table(common),
-        commands.stream().map(command -> section(command, common)).collect(joining()));
+    return """
+    # Commands
+
+    <!-- Generated from the declarations in the code; do not edit. -->
+
+    `sealift help COMMAND` shows the same text with examples, and each command accepts `--help`.
+    [The command line](command-line.md) explains how a command finds its cluster and its region.
+
+    | command | purpose |
+    |---|---|
+    %s
+    ## Exit codes
+
+    | code | meaning |
+    |---|---|
+    %s
+    ## Common options
+
+    %s%s\
+    """
+        .formatted(
+            children(program).map(CommandsPage::indexRow).collect(joining()),
+            Stream.of(ExitCode.values())
+                .map(code -> "| %d | %s |\n".formatted(code.value(), code.meaning()))
+                .collect(joining()),
+            table(common),
+            commands.stream().map(command -> section(command, common)).collect(joining()));
   }
 
   private record Argument(String usage, String meaning) {}
