@@ -23,6 +23,7 @@ import io.sealift.model.ImageId;
 import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotGeometry;
 import io.sealift.protocol.api.AccountApi;
+import io.sealift.protocol.api.Consequence;
 import io.sealift.protocol.api.DiskCheck;
 import io.sealift.protocol.api.ImageApi;
 import io.sealift.protocol.api.ImageJson;
@@ -267,6 +268,10 @@ public final class ImageImportCommand extends AbstractJobWatchingCommand {
         waitReasons().set("");
 
         new ImportMessages(response, request, hints()).decisionLines().forEach(this::printNote);
+        if (wait) {
+          // The progress of each region says this in more detail.
+          commandOutput.omitConsequences(Consequence.Kind.COPIES_START);
+        }
         printConsequences();
         return response;
       } catch (RestFailure e) {
