@@ -22,7 +22,7 @@ nav:
       - docs/guides/requirements.md
       - docs/reference/limitations.md
       - docs/guides/install.md
-      - docs/explanations/what-runs-where.md
+      - docs/guides/how-it-works.md
       - docs/guides/tutorial.md
   - Publishing images:
       - docs/guides/files.md
@@ -30,14 +30,10 @@ nav:
       - docs/guides/from-ci.md
       - docs/guides/templates.md
       - docs/guides/start-a-vm.md
-  - Sites and networks:
+  - Sites:
       - docs/guides/sites.md
-      - docs/explanations/only-changes-travel.md
-      - docs/guides/networks.md
-      - docs/explanations/head-office-down.md
       - docs/guides/s3.md
   - Security:
-      - docs/explanations/keys-and-trust.md
       - docs/guides/access.md
       - docs/guides/signing.md
       - docs/guides/keys.md
@@ -70,12 +66,10 @@ nav:
       - docs/reference/configuration.md
       - docs/reference/services.md
       - docs/reference/diagnosis.md
-      - docs/reference/glossary.md
       - docs/reference/files.md
       - docs/reference/kafka.md
       - docs/reference/metrics.md
       - docs/reference/mixed-releases.md
-      - docs/reference/notifications.md
       - docs/reference/operations.md
       - docs/reference/problems.md
       - docs/reference/rest-api.md
@@ -83,7 +77,6 @@ nav:
       - docs/reference/access.md
       - docs/reference/s3.md
       - docs/reference/scrub.md
-      - docs/reference/sites.md
       - docs/reference/deployment.md
       - docs/reference/image-server.md
   - Development:
@@ -94,6 +87,7 @@ nav:
       - docs/dev/documentation.md
       - docs/dev/releasing.md
       - docs/dev/code-map.md
+      - docs/dev/glossary.md
       - docs/dev/promises.md
       - docs/dev/threat-model.md
       - docs/dev/formats.md

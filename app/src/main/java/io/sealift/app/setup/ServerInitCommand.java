@@ -154,7 +154,7 @@ public final class ServerInitCommand extends Subcommand {
     RegionId requestedRegion = RegionNameParser.parse("--region", region);
     if (!savedRegion.orElse(requestedRegion).equals(requestedRegion)) {
       throw CommandFailure.refused(
-          "this machine was set up with --region %s; repeat that, or start over as docs/reference/sites.md describes"
+          "this machine was set up with --region %s; repeat that, or start over as docs/guides/sites.md describes"
               .formatted(savedRegion.orElseThrow()));
     }
     return requestedRegion;

@@ -55,7 +55,7 @@ class VocabularyTest {
     String guides =
         String.join(" ", read("docs/guides")).replaceAll("]\\([^)]*\\)", "").replace('\n', ' ');
     return TERMS
-        .matcher(Files.readString(ROOT.resolve("docs/reference/glossary.md")))
+        .matcher(Files.readString(ROOT.resolve("docs/dev/glossary.md")))
         .results()
         .flatMap(row -> Stream.of(row.group(1).split(", ", -1)))
         .filter(term -> !word(term).matcher(guides).find())
