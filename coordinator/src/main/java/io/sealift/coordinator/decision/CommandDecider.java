@@ -90,6 +90,7 @@ record CommandDecider(DecisionContext context) implements Decider {
         throw new RefusedException(RefusalReason.SUSPENDED_ACCESS_KEY, "");
       }
       message.accessKeyId().ifPresent(key -> requireAllowed(key, message.command()));
+      BatchChanges.Savepoint start = ConsequenceDecider.prepare(context, message.command());
       switch (message.command()) {
         case Command.SubmitImport submit -> {
           importAnswer =
@@ -111,7 +112,7 @@ record CommandDecider(DecisionContext context) implements Decider {
         permissions().failUnauthorized(lifecycle(), entitiesWithLostRights);
       }
       ConsequenceList listed =
-          new ConsequenceDecider(context, savepoint, message.account(), message.command())
+          new ConsequenceDecider(context, start, message.account(), message.command())
               .review(conditions);
       consequences =
           Optional.of(listed)
@@ -135,10 +136,15 @@ record CommandDecider(DecisionContext context) implements Decider {
                 message.commandId(), subject, refusal, importAnswer, consequences, engineTime()));
   }
 
-  /** Also refuses a request that was in flight when its access key was disabled. */
+  /** Also refuses a request that was in flight when its access key was disabled or expired. */
   private void requireAllowed(String accessKeyId, Command command) {
-    if (state().accessKeys().find(accessKeyId).filter(key -> !key.enabled()).isPresent()) {
-      throw RefusedException.notPermitted("authorization", "this access key is disabled");
+    if (state()
+        .accessKeys()
+        .find(accessKeyId)
+        .filter(key -> !key.enabled() || key.expired().isPresent())
+        .isPresent()) {
+      throw RefusedException.notPermitted(
+          "authorization", "this access key is disabled, or has expired");
     }
     CopyKeyRestrictions.requireCommand(state(), accessKeyId, command);
     new PushKeyRestrictions(state(), accessKeyId).requireCommand(command);

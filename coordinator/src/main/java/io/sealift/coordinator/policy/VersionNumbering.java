@@ -82,7 +82,10 @@ public final class VersionNumbering {
    */
   private static boolean hasReadAll(ClusterState state, Restore restore) {
     return !restore.confirmed()
-        && restore.compared().containsAll(state.images().regions())
+        // The index also has the regions of images that a dry run has added and removed.
+        && state.images().regions().stream()
+            .filter(region -> state.images().unorderedIn(region).findAny().isPresent())
+            .allMatch(restore.compared()::contains)
         && state.all(RegionStore.class, RegionStore.KIND).stream()
             .map(RegionStore::region)
             .allMatch(restore.compared()::contains)

@@ -4,6 +4,7 @@ import io.sealift.coordinator.command.CatalogCommand;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.command.Conditions;
 import io.sealift.coordinator.command.ImageVersionCommand;
+import io.sealift.coordinator.command.RegionCommand;
 import io.sealift.coordinator.decision.batch.BatchChanges;
 import io.sealift.coordinator.decision.batch.DecisionContext;
 import io.sealift.coordinator.decision.consequence.NameOutlook.VersionFacts;
@@ -19,6 +20,7 @@ import io.sealift.coordinator.state.ImageNameId;
 import io.sealift.coordinator.state.ImageNameRecord;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.Region;
+import io.sealift.coordinator.state.RegionAbsence;
 import io.sealift.coordinator.state.RegionSettings;
 import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.UnconfirmedImageName;
@@ -57,6 +59,19 @@ public record ConsequenceDecider(
     implements Decider {
   /** Keeps the outcome of a command far below the size limit of a journal record. */
   private static final int MAX_LISTED = 100;
+
+  /**
+   * Returns the savepoint for the review of a command that is about to run. The journal records the
+   * length of an absence only every few minutes, but a changed wait or hub needs the exact one.
+   */
+  public static BatchChanges.Savepoint prepare(DecisionContext context, Command command) {
+    BatchChanges changes = context.changes();
+    if (command instanceof ImageVersionCommand.Replicate || command instanceof RegionCommand) {
+      List.copyOf(changes.state().all(RegionAbsence.class, RegionAbsence.KIND))
+          .forEach(absence -> changes.putIfChanged(absence.notedAt(changes.time())));
+    }
+    return changes.savepoint();
+  }
 
   /**
    * Holds back the releases that the command would cause in passing, and returns its consequences.

@@ -35,17 +35,21 @@ record PilotDecider(DecisionContext context, ImageVersions versions, Replication
         .findFirst()
         .filter(newest -> newest.number() > offeredNumber())
         .ifPresent(newest -> versionLifecycle().changeStatus(newest, Status.READY));
-    // Skip replaced versions, so that a rollback cannot bring the pilots to one that has failed.
-    UnsettledVersions.of(versions)
-        .newestFirst()
-        .filter(version -> version.has(Status.READY) && version.number() < offeredNumber())
-        .toList()
-        .forEach(version -> versionLifecycle().changeStatus(version, Status.SKIPPED));
+    skipReplaced();
     versions
         .ready()
         .filter(version -> version.pilotSince().isEmpty())
         .map(version -> version.withReadyAt(Optional.of(version.readyAt().orElse(now()))))
         .ifPresent(version -> changes().put(version.withPilotSince(Optional.of(engineTime()))));
+  }
+
+  /** Skips replaced versions, so that a rollback cannot bring the pilots to one that has failed. */
+  void skipReplaced() {
+    UnsettledVersions.of(versions)
+        .newestFirst()
+        .filter(version -> version.has(Status.READY) && version.number() < offeredNumber())
+        .toList()
+        .forEach(version -> versionLifecycle().changeStatus(version, Status.SKIPPED));
   }
 
   private int offeredNumber() {

@@ -91,8 +91,9 @@ public record VersionDecider(
       }
       versionLifecycle().changeRule(nameRecord);
       if (!versions.pilots().isEmpty()) {
-        // At once, so that no view offers the pilots a version that the new keys have not signed.
+        // At once, so that no view offers the pilots a version that is unsigned or replaced.
         releases(versions).syncSignatureStatus();
+        new PilotDecider(context, versions, nameRecord.rule().orElseThrow()).skipReplaced();
       }
       for (Version version : versions.newestFirst().toList()) {
         // Make a version that is still being imported wait for its release, so that it does not

@@ -9,14 +9,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.coordinator.command.CatalogCommand;
 import io.sealift.coordinator.command.Command;
+import io.sealift.coordinator.command.CommandMessage;
 import io.sealift.coordinator.command.ImageVersionCommand;
 import io.sealift.coordinator.command.ImageVersionCommand.VersionAction;
 import io.sealift.coordinator.command.RegionCommand;
 import io.sealift.coordinator.decision.TestName;
 import io.sealift.coordinator.decision.TestPublisher;
 import io.sealift.coordinator.decision.TestRule;
+import io.sealift.coordinator.decision.batch.BatchChanges;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.CommandOutcome;
+import io.sealift.coordinator.state.RegionAbsence;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.Version;
 import io.sealift.model.RegionId;
@@ -24,6 +27,7 @@ import io.sealift.protocol.api.Build;
 import io.sealift.protocol.api.Consequence;
 import io.sealift.protocol.api.HostReportApi;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -192,6 +196,40 @@ class ReleaseGuardTest {
 
     assertThat(web.version(2).status()).isEqualTo(Version.Status.SKIPPED);
     assertThat(web.cluster.last.records()).isEmpty();
+  }
+
+  @Test
+  void aWaitThatTheAbsenceHasJustExceededAsksForTheReleaseAndSaysSo() {
+    secondVersionWaitsForTheWest();
+    web.pass(Duration.ofMinutes(10));
+    web.pass(Duration.ofMinutes(1));
+    Instant since = RegionAbsence.of(web.cluster.state, WEST).orElseThrow().since();
+
+    CommandOutcome outcome =
+        web.cluster.command(
+            ACME, new TestRule("web").maxWait(Duration.between(since, web.cluster.now)).command());
+
+    assertThat(outcome.consequences().orElseThrow().subjects(Consequence.Kind.LATEST_CHANGES))
+        .containsExactly("web");
+    assertThat(web.latest()).isEqualTo(2);
+  }
+
+  @Test
+  void aNewPilotIsNeverOfferedAnUnapprovedVersionBelowTheLatestOne() {
+    secondVersionUnder(TestRule.to(NORTH, SOUTH).manual());
+    web.set(new TestRule("web").remove(SOUTH));
+    web.imported();
+    web.run(VersionAction.RELEASE, "web:3");
+    Command command = TestRule.to(NORTH, SOUTH).pilots(SOUTH).command();
+
+    web.cluster
+        .decider()
+        .command(
+            new BatchChanges(web.cluster.state, web.cluster.now),
+            new CommandMessage("c-1", ACME, command, empty()),
+            web.cluster.now);
+
+    assertThat(web.versions.latestIn(SOUTH)).contains(web.image(1, SOUTH));
   }
 
   @Test

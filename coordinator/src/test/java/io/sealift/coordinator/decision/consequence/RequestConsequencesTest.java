@@ -28,9 +28,11 @@ import io.sealift.model.RegionId;
 import io.sealift.protocol.api.AccountRole;
 import io.sealift.protocol.api.Consequence;
 import io.sealift.protocol.api.ConsequenceList;
+import io.sealift.protocol.api.ImportRequest;
 import io.sealift.protocol.api.Refusal;
 import io.sealift.protocol.api.RefusalReason;
 import io.sealift.protocol.message.TaskMessage.KeyAction;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -252,6 +254,39 @@ class RequestConsequencesTest {
         .containsExactly(
             "access key ak-acme of account acme works again, with all rights of the account",
             "a machine can work as region east-1");
+  }
+
+  @Test
+  void aRequestThatWasInFlightWhenItsAccessKeyExpiredIsRefused() {
+    var key =
+        new Account.StoredAccessKey("ak-ci", "sealed", true)
+            .withExpiresAt(Optional.of(web.cluster.now.plusSeconds(60)));
+    Account account = web.cluster.state.account(ACME).orElseThrow().withAccessKeys(List.of(key));
+    web.cluster.state.apply(account.key(), account);
+    Command upload =
+        new Command.SubmitImport(
+            web.request("web", empty(), empty(), empty()), Optional.of(key.id()));
+    web.pass(Duration.ofHours(1));
+
+    CommandOutcome outcome =
+        web.cluster.command(new CommandMessage("c-1", ACME, upload, Optional.of(key.id())));
+
+    assertThat(outcome.refusal().orElseThrow().message()).contains("has expired");
+  }
+
+  @Test
+  void aDryRunInAnEmptyRegionDoesNotChangeTheNextVersionNumberAfterARestore() {
+    web.imported();
+    web.stop(WEST);
+    web.stores.backUp();
+    web.stores.restore();
+    web.pass(Duration.ofMinutes(1));
+    ImportRequest request = web.request("web", empty(), empty(), empty()).withRegion(WEST.value());
+
+    assertThat(consequences(new Command.SubmitImport(request, empty())))
+        .singleElement()
+        .asString()
+        .startsWith("web:2 becomes");
   }
 
   @Test

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.coordinator.command.CatalogCommand;
 import io.sealift.coordinator.command.Command;
+import io.sealift.coordinator.command.ImageVersionCommand;
 import io.sealift.coordinator.command.RegionCommand;
 import io.sealift.coordinator.decision.FakeRegions;
 import io.sealift.coordinator.decision.TestName;
@@ -150,6 +151,7 @@ class RegionsTest {
     web.pass(Duration.ofHours(1));
 
     assertThat(cluster.tasks).isEmpty();
+    web.run(ImageVersionCommand.VersionAction.RELEASE, "web:2");
     assertThat(web.latest()).isEqualTo(2);
     assertThat(cluster.state.entities().values())
         .filteredOn(entity -> entity.toString().contains(SOUTH.value()))

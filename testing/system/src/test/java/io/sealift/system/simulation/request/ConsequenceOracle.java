@@ -205,7 +205,18 @@ final class ConsequenceOracle {
     boolean stays =
         old == after.offer(name, region)
             && (!hadCopy || after.offeredCopy(name, region).isPresent());
-    if (stays || (old > 0 && !hadCopy) || before.versions(name).findAny().isEmpty()) {
+    // Like a finished copy, a renamed image may bring a released version to a further region.
+    boolean arrives =
+        after.offer(name, region) > old
+            && after
+                .offeredCopy(name, region)
+                .filter(copy ->
+                    before.isReleased(copy.version())
+                        && before
+                            .copies(copy.version())
+                            .noneMatch(other -> other.imageId().equals(copy.imageId())))
+                .isPresent();
+    if (stays || arrives || (old > 0 && !hadCopy) || before.versions(name).findAny().isEmpty()) {
       return;
     }
     require(
@@ -225,7 +236,8 @@ final class ConsequenceOracle {
             && add.region().value().equals(right.subject());
     require(
         request.lists(Kind.RIGHT_GRANTED, right.subject())
-            || (!returns && (isAdded || request.lists(Kind.RIGHT_GRANTED, right.holder()))),
+            || isAdded
+            || (!returns && request.lists(Kind.RIGHT_GRANTED, right.holder())),
         "not listed: " + right);
     note(Seen.RIGHT_RETURNS, returns);
   }
