@@ -66,7 +66,6 @@ nav:
       - docs/reference/configuration.md
       - docs/reference/services.md
       - docs/reference/diagnosis.md
-      - docs/reference/files.md
       - docs/reference/kafka.md
       - docs/reference/metrics.md
       - docs/reference/mixed-releases.md
@@ -96,6 +95,7 @@ nav:
       - docs/dev/container-images.md
       - docs/dev/restore.md
       - docs/dev/templates.md
+      - docs/dev/imports.md
       - Reasons for the design:
           - docs/dev/design/cluster.md
           - docs/dev/design/transfer.md

@@ -19,7 +19,7 @@ ARG DEBIAN_FRONTEND=noninteractive
 # curl, hostname:  the health checks
 # openssh-client:  ssh-keygen signs versions with a publisher's key
 # qemu-utils:      qemu-img converts disk files
-# bubblewrap:      the sandbox of qemu-img, which works only in containers that may create namespaces
+# bubblewrap:      the sandbox of qemu-img in containers that may create namespaces; others use Landlock
 # util-linux:      setpriv and prlimit, for that sandbox and for the command line's container
 # The scripts also use bash, coreutils, findutils, grep and sed, which are essential packages of every Debian.
 RUN apt-get install --update -y --no-install-recommends bubblewrap curl hostname openssh-client qemu-utils util-linux \

@@ -8,7 +8,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -39,11 +38,7 @@ class StoppedCommandTest extends WithTransfers {
             exec sleep 600
             """
                 .formatted(pid));
-    // The sandbox would not see this program, and find the real one.
-    Path sandbox = Files.writeString(programs.resolve("bwrap"), "#!/bin/sh\nexit 1\n");
-    for (Path each : List.of(program, sandbox)) {
-      Files.setPosixFilePermissions(each, PosixFilePermissions.fromString("rwxr-xr-x"));
-    }
+    Files.setPosixFilePermissions(program, PosixFilePermissions.fromString("rwxr-xr-x"));
     Path temporary = Files.createDirectory(directory.resolve("temporary"));
     Path disk = Files.write(directory.resolve("disk.vhd"), emptyVhd());
 
@@ -58,6 +53,7 @@ class StoppedCommandTest extends WithTransfers {
             "golden",
             "--format",
             "vhd",
+            "--no-sandbox",
             "--temp-dir",
             temporary.toString(),
             disk.toString());

@@ -3,6 +3,7 @@ package io.sealift.app.trial;
 import io.sealift.app.run.ForegroundRunner;
 import io.sealift.cli.argument.ByteCountConverter;
 import io.sealift.cli.command.Subcommand;
+import io.sealift.cli.command.image.SandboxOption;
 import io.sealift.cli.terminal.GracefulStop;
 import io.sealift.client.ClientSettings;
 import io.sealift.client.format.ImageFormat;
@@ -29,6 +30,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code demo}: a cluster of three regions replicates two versions of an image, and rolls back. */
@@ -54,6 +56,8 @@ public final class DemoCommand extends Subcommand {
       paramLabel = "raw|qcow2|vmdk|vhd|vhdx|vdi",
       description = "Format of your image; needed if name and content do not agree.")
   private @Nullable ImageFormat format;
+
+  @Mixin private SandboxOption sandbox = new SandboxOption();
 
   @Option(
       names = "--size",
@@ -119,6 +123,7 @@ public final class DemoCommand extends Subcommand {
         new ImportWorkspace(
             tempDirectory,
             ImportWorkspace.DEFAULT_MAX_UNPACKED_BYTES,
+            sandbox.converter(),
             ProgressDisplay.SILENT,
             UserMessages.to(err()::println)),
         Optional.empty(),

@@ -92,9 +92,10 @@ public final class BlockDeviceWriter implements AutoCloseable {
    * @throws LocalFileException if the device can neither punch a hole nor write the zeros
    */
   public void erase(long start, long end) throws LocalFileException {
-    if (!discard(start, end)) {
+    if (start < end && !discard(start, end)) {
+      // Zeros are not written again, because they would fill a thin volume.
       for (long position = start; position < end; position += ZERO_BUFFER_BYTES) {
-        write(zeros.slice(0, (int) Math.min(ZERO_BUFFER_BYTES, end - position)), position);
+        update(zeros.slice(0, (int) Math.min(ZERO_BUFFER_BYTES, end - position)), position);
       }
     }
   }

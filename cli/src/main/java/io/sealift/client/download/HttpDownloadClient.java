@@ -87,7 +87,8 @@ public final class HttpDownloadClient {
   }
 
   /**
-   * Reads a small file into memory, and refuses a larger one.
+   * Reads a list of checksums into memory. Refuses a list that is too large, or that the network
+   * could forge at any step of its redirects.
    *
    * @throws CommandFailure with {@code NOT_FOUND} for HTTP 404 or 410, {@code REFUSED} for denied
    *     access or an oversized file, or {@code FAILED} if the server stays unreachable
@@ -97,7 +98,7 @@ public final class HttpDownloadClient {
         url,
         () -> 0,
         () -> {
-          try (HttpCall call = get(url, Map.of())) {
+          try (HttpCall call = get(url, Map.of(), true)) {
             requireStatus(url, call, HttpURLConnection.HTTP_OK);
             ByteArrayOutputStream content = new ByteArrayOutputStream();
             byte[] buffer = new byte[BUFFER_BYTES];
@@ -148,8 +149,20 @@ public final class HttpDownloadClient {
   /** Sends a GET request, follows redirects, and returns the final response. */
   HttpCall get(DownloadUrl url, Map<String, String> headers)
       throws IOException, InterruptedException, CommandFailure {
+    return get(url, headers, false);
+  }
+
+  private HttpCall get(DownloadUrl url, Map<String, String> headers, boolean isProof)
+      throws IOException, InterruptedException, CommandFailure {
     DownloadUrl current = url;
     for (int redirects = 0; redirects <= MAX_REDIRECTS; redirects++) {
+      if (isProof && current.isForgeable()) {
+        throw failure(
+            ExitCode.REFUSED,
+            url,
+            "checksums that come over plain http prove nothing, because the network can replace"
+                + " them; use https, or --checksum sha256:HEX");
+      }
       HttpCall call = request(url, current, headers);
       if (!REDIRECT_STATUSES.contains(call.status()) || call.header("Location").isEmpty()) {
         return call;

@@ -184,7 +184,8 @@ record DirectoryPlatform(ImageFollowConfig config) implements VmTemplatePlatform
   private Map<Path, Path> links(StoredVersion version, boolean withCurrentName) {
     Map<Path, Path> links = new LinkedHashMap<>();
     version.files().forEach(file -> links.put(directory().resolve(file.getFileName()), file));
-    String firstDisk = Pattern.quote(version.tag().numberedName()) + "(\\.\\w+)";
+    String firstDisk =
+        Pattern.quote(version.tag().numberedName()) + "(\\.(?:tar\\.(?!sha256))?\\w+)";
     for (Path file : withCurrentName ? version.files() : List.<Path>of()) {
       Matcher name = Pattern.compile(firstDisk).matcher(String.valueOf(file.getFileName()));
       if (name.matches()) {

@@ -73,7 +73,7 @@ final class Qcow2Inspection {
     refuseIf(sizeBytes % SECTOR_BYTES != 0, "the disk's size is not a multiple of 512 bytes");
     refuseIf(
         header.getInt(32) != 0,
-        "it is encrypted; import it through qemu-nbd, as docs/reference/files.md shows");
+        "it is encrypted; import it through qemu-nbd, as docs/guides/files.md shows");
     refuseIf(
         Integer.compareUnsigned(header.getInt(60), MAX_INTERNAL_SNAPSHOTS) > 0,
         "it has too many internal snapshots");

@@ -12,10 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Consumer;
 
 /**
  * Converts disk images to raw disks with {@code qemu-img}. The program reads only the file that
@@ -37,17 +34,11 @@ public final class QemuImg {
   private static final long METADATA_ALLOWANCE = 1L << 30;
   private static final int SECTOR_BYTES = 512;
 
-  private final AtomicBoolean warned = new AtomicBoolean();
+  private final boolean usesSandbox;
 
-  private final Consumer<String> warnings;
-
-  /**
-   * Creates a converter.
-   *
-   * @param warnings receives one line for the user, before the first conversion without the sandbox
-   */
-  public QemuImg(Consumer<String> warnings) {
-    this.warnings = warnings;
+  /** Creates a converter. Only the user may decide that it uses no sandbox. */
+  public QemuImg(boolean usesSandbox) {
+    this.usesSandbox = usesSandbox;
   }
 
   public static boolean isAvailable() {
@@ -66,18 +57,21 @@ public final class QemuImg {
    *
    * @throws ConversionException if {@code qemu-img} rejects the image, or writes a disk of another
    *     size
+   * @throws ImageRefusedException if no sandbox works on this machine
    */
   public <E extends Exception> void convert(InspectedImage image, Path target, Watchdog<E> watchdog)
-      throws IOException, InterruptedException, E {
+      throws IOException, InterruptedException, ImageRefusedException, E {
+    Path input = image.source().path();
     Path program = program();
     boolean createsTarget = !Files.exists(target);
     if (createsTarget) {
       Files.createFile(target);
     }
     boolean converted = false;
-    try (Sandbox sandbox = createSandbox(program, image.source().path())) {
+    try (Sandbox sandbox =
+        usesSandbox ? Sandbox.of(program, input) : Sandbox.withoutSandbox(input)) {
       TemporaryFile.requireSpace(target);
-      List<String> command = command(program, sourceOptions(image, inputOptions(sandbox)));
+      List<String> command = command(program, sourceOptions(image, inputOptions(sandbox, input)));
       long outputBytes = image.sizeBytes() + METADATA_ALLOWANCE;
       run(sandbox.start(command, target, MAX_MEMORY_BYTES, outputBytes), target, TIMEOUT, watchdog);
       requireSize(target, image.sizeBytes());
@@ -95,27 +89,16 @@ public final class QemuImg {
             new IOException(Sandbox.whyUnusable(PROGRAM, INSTALL_ADVICE).orElse(INSTALL_ADVICE)));
   }
 
-  private Sandbox createSandbox(Path program, Path input) throws IOException, InterruptedException {
-    Optional<String> problem = Sandbox.sandboxProblem(program);
-    if (problem.isEmpty()) {
-      return Sandbox.inSandbox(input);
-    }
-    if (!warned.getAndSet(true)) {
-      warnings.accept(
-          "qemu-img runs without a sandbox, so use only files that you trust: " + problem.get());
-    }
-    return Sandbox.withoutSandbox(input);
-  }
-
   private static List<String> command(Path program, ObjectNode source) {
     return List.of(
         program.toString(), "convert", "-O", "raw", "--", "json:" + source, Sandbox.OUTPUT);
   }
 
-  private static ObjectNode inputOptions(Sandbox sandbox) {
+  private static ObjectNode inputOptions(Sandbox sandbox, Path input) throws IOException {
     ObjectNode node = StrictJson.mapper().createObjectNode();
     if (!sandbox.inputIsSocket()) {
-      return node.put("driver", "file").put("filename", sandbox.input());
+      return node.put("driver", DiskFileRange.isBlockDevice(input) ? "host_device" : "file")
+          .put("filename", sandbox.input());
     }
     node.putObject("server").put("type", "unix").put("path", sandbox.input());
     return node.put("driver", "nbd");

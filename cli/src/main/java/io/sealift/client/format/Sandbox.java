@@ -15,10 +15,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * A bubblewrap sandbox for one run of a program that reads an untrusted file, so that a defect in
- * the program does no damage (docs/dev/design/images.md). The program has no environment, and
- * limits on memory and file size. In the sandbox, it also has no terminal, capabilities, network or
- * other files, and it cannot change its input. Confined to one thread.
+ * A sandbox for one run of a program that reads an untrusted file, so that a defect in the program
+ * does no damage (decision 0005). It uses bubblewrap, or else {@link LandlockLauncher}. The program
+ * has no environment, and limits on memory and file size. In the sandbox, it also has no terminal,
+ * network or other files, and it cannot change its input. Confined to one thread.
  */
 final class Sandbox implements AutoCloseable {
   /** The output path as the sandboxed program sees it. */
@@ -41,22 +41,47 @@ final class Sandbox implements AutoCloseable {
       --symlink /proc/self/fd /dev/fd --symlink /proc/self/fd/0 /dev/null
       """;
 
-  private final List<String> bwrapCommand;
+  private final List<String> wrapper;
   private final String input;
   private final Optional<SandboxInputNbdServer> nbdServer;
 
-  private Sandbox(
-      List<String> bwrapCommand, String input, Optional<SandboxInputNbdServer> nbdServer) {
-    this.bwrapCommand = bwrapCommand;
+  private ProcessBuilder.Redirect standardInput = ProcessBuilder.Redirect.PIPE;
+
+  private Sandbox(List<String> wrapper, String input, Optional<SandboxInputNbdServer> nbdServer) {
+    this.wrapper = wrapper;
     this.input = input;
     this.nbdServer = nbdServer;
   }
 
   /**
-   * Prepares a run in the sandbox. The caller must first check with {@link #sandboxProblem} that
-   * sandboxing works.
+   * Prepares a run in the first sandbox that works for this program.
+   *
+   * @throws ImageRefusedException if none works
    */
-  static Sandbox inSandbox(Path input) throws IOException, InterruptedException {
+  static Sandbox of(Path program, Path input)
+      throws IOException, InterruptedException, ImageRefusedException {
+    Optional<String> bwrapProblem = bwrapProblem(program);
+    if (bwrapProblem.isEmpty()) {
+      return withBubblewrap(input);
+    }
+    Optional<String> landlockProblem =
+        probe(withoutCoreDumps(LandlockLauncher.command()), program.toString(), "--version");
+    if (landlockProblem.isPresent()) {
+      throw new ImageRefusedException(
+          "qemu-img must read it, but has no sandbox: %s, and Landlock does not work here (%s); add --no-sandbox only if you trust the file"
+              .formatted(bwrapProblem.get(), landlockProblem.get()));
+    }
+    return withLandlock(input);
+  }
+
+  /** Passes the input as an open file, which Landlock lets the program reopen only for reading. */
+  static Sandbox withLandlock(Path input) throws IOException {
+    Sandbox sandbox = new Sandbox(LandlockLauncher.command(), "/dev/fd/0", Optional.empty());
+    sandbox.standardInput = ProcessBuilder.Redirect.from(input.toFile());
+    return sandbox;
+  }
+
+  static Sandbox withBubblewrap(Path input) throws IOException, InterruptedException {
     Optional<Path> realPath = mountablePath(input);
     if (realPath.isPresent()) {
       List<String> bwrapCommand = bwrapCommand(realPath.get());
@@ -72,8 +97,8 @@ final class Sandbox implements AutoCloseable {
   }
 
   /**
-   * Prepares to run the program without bubblewrap, so with the same file and network access as
-   * this process.
+   * Prepares to run the program without a sandbox, so with the same file and network access as this
+   * process.
    */
   static Sandbox withoutSandbox(Path input) throws IOException {
     Optional<Path> realPath = mountablePath(input);
@@ -112,8 +137,8 @@ final class Sandbox implements AutoCloseable {
     return commandLine;
   }
 
-  /** Why a program cannot run in the sandbox on this machine, as a line for users. */
-  static Optional<String> sandboxProblem(Path program) throws InterruptedException {
+  /** Why a program cannot run in bubblewrap on this machine, as a line for users. */
+  private static Optional<String> bwrapProblem(Path program) throws InterruptedException {
     Optional<String> problem = whyUnusable("bwrap", "install the package bubblewrap");
     if (problem.isPresent()) {
       return problem;
@@ -153,9 +178,13 @@ final class Sandbox implements AutoCloseable {
     commandLine.addAll(
         commandIfInstalled(
             "prlimit", "--as=" + memoryBytes, "--core=0", "--fsize=" + outputBytes, "--"));
-    commandLine.addAll(bwrapCommand);
+    commandLine.addAll(wrapper);
     commandLine.addAll(command);
-    Process process = withoutEnvironment(commandLine).redirectOutput(output.toFile()).start();
+    Process process =
+        withoutEnvironment(commandLine)
+            .redirectInput(standardInput)
+            .redirectOutput(output.toFile())
+            .start();
     process.getOutputStream().close();
     return process;
   }
@@ -165,10 +194,13 @@ final class Sandbox implements AutoCloseable {
    * format. Disables core dumps, because the program holds secrets such as a disk's passphrase.
    */
   static Process startTrusted(List<String> command) throws IOException {
-    return withoutEnvironment(
-            join(commandIfInstalled("prlimit", "--core=0", "--"), command.toArray(String[]::new)))
+    return withoutEnvironment(withoutCoreDumps(command))
         .redirectOutput(ProcessBuilder.Redirect.DISCARD)
         .start();
+  }
+
+  private static List<String> withoutCoreDumps(List<String> command) {
+    return join(commandIfInstalled("prlimit", "--core=0", "--"), command.toArray(String[]::new));
   }
 
   /**

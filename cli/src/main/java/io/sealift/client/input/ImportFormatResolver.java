@@ -97,6 +97,22 @@ public record ImportFormatResolver(Optional<ImageFormat> format, boolean allowsT
             && kind.equals(Optional.of(FileKind.TAR)));
   }
 
+  /**
+   * Whether the file is a tar archive without a disk, which is imported with its own bytes. The
+   * content decides, unless the name or {@code --format} says that the file is a disk.
+   */
+  boolean isArchiveOfFiles(String displayName, DiskFileRange file, Optional<FileKind> kind) {
+    Optional<Compression> compression = kind.flatMap(Compression::of);
+    String name = Compression.unpackedName(displayName);
+    boolean isCalledDisk =
+        format.isPresent()
+            || ImageFormat.ofFileName(name).isPresent()
+            || name.matches("(?is).*\\.(img|ova)");
+    return (!isCalledDisk || FileKind.isCompressedTar(displayName))
+        && (compression.isPresent() || kind.equals(Optional.of(FileKind.TAR)))
+        && TarIndex.startsWithoutDisk(file, compression);
+  }
+
   private static boolean hasOvaExtension(String displayName) {
     return Compression.unpackedName(displayName).toLowerCase(Locale.ROOT).endsWith(".ova");
   }

@@ -291,10 +291,7 @@ public final class ImportSourceDisks implements AutoCloseable {
     String name = displayName.substring(displayName.lastIndexOf('/') + 1);
     DiskFileRange source = file;
     Optional<FileKind> kind = new ImageInspector().detectKind(source);
-    boolean isArchive =
-        FileKind.isCompressedTar(displayName)
-            || (name.endsWith(".tar") && formatResolver.format().isEmpty());
-    if (isArchive && TarIndex.startsWithoutDisk(file, kind.flatMap(Compression::of))) {
+    if (formatResolver.isArchiveOfFiles(displayName, file, kind)) {
       return List.of(archiveOfFiles(file, name, kind.flatMap(Compression::of)));
     }
     Optional<Compression> compression = formatResolver.compression(displayName, kind);
@@ -323,23 +320,20 @@ public final class ImportSourceDisks implements AutoCloseable {
   }
 
   /**
-   * Takes a tar archive of files, such as a container's template, as it is. Only its compression is
-   * removed, because versions of a compressed file share no blocks.
+   * Takes a tar archive of files, such as a container's template, as it is. A compressed archive is
+   * unpacked only to check that it is whole.
    */
   private RawDisk archiveOfFiles(DiskFileRange file, String name, Optional<Compression> compression)
       throws IOException, InterruptedException, ImageRefusedException, CommandFailure {
-    DiskFileRange tar = file;
-    if (compression.isPresent()) {
-      tar = workspace.unpack(List.of(file), name, compression.get());
-      workspace.release(file.path());
-      workspace.info(
-          "%s is imported as an uncompressed tar archive; hosts get it as a .tar file"
-              .formatted(name));
-    }
+    DiskFileRange tar =
+        compression.isPresent() ? workspace.unpack(List.of(file), name, compression.get()) : file;
     ImageRefusedException.refuseIf(
         !formatResolver.allowsTruncated() && !TarIndex.hasEndMarker(tar),
         "the archive is cut off; get the whole file, or add --allow truncated");
-    return new RawDisk(tar.path(), tar.sizeBytes());
+    if (compression.isPresent()) {
+      workspace.release(tar.path());
+    }
+    return new RawDisk(file.path(), file.sizeBytes());
   }
 
   @Override

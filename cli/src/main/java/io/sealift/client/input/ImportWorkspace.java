@@ -45,7 +45,7 @@ public final class ImportWorkspace implements AutoCloseable {
   private final ProgressDisplay display;
   private final UserMessages messages;
   private final Map<Path, TemporaryFile> files = new HashMap<>();
-  private final QemuImg converter = new QemuImg(this::warn);
+  private final QemuImg converter;
   private long unpackedBytes;
 
   /**
@@ -55,7 +55,12 @@ public final class ImportWorkspace implements AutoCloseable {
    * @param messages receives messages for the user
    */
   public ImportWorkspace(
-      Path directory, long maxUnpackedBytes, ProgressDisplay display, UserMessages messages) {
+      Path directory,
+      long maxUnpackedBytes,
+      QemuImg converter,
+      ProgressDisplay display,
+      UserMessages messages) {
+    this.converter = converter;
     this.directory = directory;
     this.maxUnpackedBytes = maxUnpackedBytes;
     this.display = display;

@@ -70,6 +70,9 @@ final class TarIndex {
         if (entry == null) {
           return count > 0;
         }
+        if (!entry.isCheckSumOK()) {
+          return false;
+        }
         if (entry.isDirectory()
             && entry.getName().matches("([^/]+/){0,2}(bin|boot|dev|etc|rootfs|usr)/")) {
           return true; // Files in a root file system may have any name and size.

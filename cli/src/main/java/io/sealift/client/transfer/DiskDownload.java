@@ -37,6 +37,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
 /**
@@ -182,31 +183,53 @@ public final class DiskDownload {
   }
 
   /**
-   * Overwrites the start of a device with the raw disk, durably. Blocks that the device already
-   * holds are reused instead of downloaded.
+   * Overwrites a device with the raw disk and then zeros, durably. Blocks that the device already
+   * holds are reused instead of downloaded. The device cannot boot until the end.
    *
    * @throws LocalFileException if the device cannot be written
    * @throws CorruptDataException if no reachable copy matches the digest
    */
   public void toDevice(BlockDeviceWriter device, TransferProgress progress)
       throws IOException, InterruptedException {
-    try (DiskFile baseFile = DiskFile.open(device.path(), geometry.sizeBytes())) {
+    // Change nothing before the agent has answered.
+    List<Integer> segments = dataSegments(progress);
+    try (DiskFile content = DiskFile.open(device.path(), geometry.sizeBytes())) {
+      DeviceOverwrite overwrite = new DeviceOverwrite(device, content);
       isInPlace = true;
-      setBase(baseFile);
+      setBase(overwrite);
       run(
-          dataSegments(progress),
+          segments,
           progress,
           (agent, offeredDisk, segmentRef) ->
-              fetch(agent, offeredDisk, segmentRef.segment(), device::update));
-    }
+              fetch(agent, offeredDisk, segmentRef.segment(), overwrite::update));
 
-    isErasing = true;
-    bytesDone.set(0);
-    run(
-        allSegments(),
-        progress,
-        (agent, offeredDisk, segmentRef) -> eraseGaps(device, segmentRef.segment()));
-    device.sync();
+      isErasing = true;
+      bytesDone.set(0);
+      run(
+          allSegments(),
+          progress,
+          (agent, offeredDisk, segmentRef) -> eraseGaps(overwrite, segmentRef.segment()));
+      overwrite.finish(progress);
+    }
+  }
+
+  /** Downloads only the disk's first block, which shows the kind of its content. */
+  public ByteBuffer firstBlock(TransferProgress progress) throws IOException, InterruptedException {
+    ByteBuffer first = ByteBuffer.allocate(geometry.blockSizeBytes());
+    if (hashes(progress).dataBlocks(0).contains(0)) {
+      run(
+          List.of(0),
+          progress,
+          (agent, offeredDisk, segmentRef) ->
+              fetch(
+                  agent,
+                  offeredDisk,
+                  0,
+                  missing -> missing.first(1),
+                  (block, position) -> first.clear().put(block)));
+      bytesDone.set(0);
+    }
+    return first.clear();
   }
 
   /**
@@ -291,7 +314,7 @@ public final class DiskDownload {
     }
   }
 
-  private void eraseGaps(BlockDeviceWriter device, int segment) throws LocalFileException {
+  private void eraseGaps(DeviceOverwrite device, int segment) throws LocalFileException {
     BitSet dataBlocks = dataBlocks(segment).toBitSet();
     int count = geometry.blocksIn(segment);
     dataBlocks.set(count);
@@ -415,6 +438,16 @@ public final class DiskDownload {
       int segment,
       ExportFileLayout.Sink<LocalFileException> sink)
       throws IOException, InterruptedException, FailureException {
+    return fetch(agent, offeredDisk, segment, missing -> missing, sink);
+  }
+
+  private long fetch(
+      AgentClient agent,
+      AgentTransferPermit.OfferedDisk offeredDisk,
+      int segment,
+      UnaryOperator<BlockSet> selection,
+      ExportFileLayout.Sink<LocalFileException> sink)
+      throws IOException, InterruptedException, FailureException {
     AtomicLong segmentBytes = new AtomicLong();
     SegmentWriter counter =
         block -> {
@@ -456,7 +489,7 @@ public final class DiskDownload {
                           channel.keepAliveSignal());
               SegmentReceiver local = receiverFor.apply(isInPlace ? counter : writer);
               local.reuseLocalBlocks(base);
-              receiverFor.apply(writer).fetch(local.missing(), source);
+              receiverFor.apply(writer).fetch(selection.apply(local.missing()), source);
             }
             source.sendDone(new byte[0]);
           });

@@ -1,7 +1,6 @@
 package io.sealift.client.volume;
 
 import io.sealift.client.format.BoundedImageReader;
-import io.sealift.client.format.FileKind;
 import io.sealift.client.format.ImageRefusedException;
 import io.sealift.client.report.QuantityFormat;
 import io.sealift.protocol.api.BootFindings;
@@ -38,18 +37,21 @@ public final class DiskInspection {
   private final BoundedImageReader disk;
   private final PartitionTable table;
   private final boolean isIso;
-  private final boolean isTar;
+  private final Optional<NonDiskMedium> archive;
   private final List<Volume> volumes = new ArrayList<>();
   private final BootLoaders loaders;
 
   /** Reads the tables and the signatures. The disk must stay open while this object is used. */
   public DiskInspection(BoundedImageReader disk) throws IOException, ImageRefusedException {
     this.disk = disk;
-    table = PartitionTable.read(disk);
+    Optional<NonDiskMedium> kind = NonDiskMedium.ofArchive(disk);
+    // Compressed bytes may look like a table by chance.
+    boolean isCompressed = kind.isPresent() && kind.get() != NonDiskMedium.TAR;
+    table = PartitionTable.read(isCompressed ? disk.slice(0, 0) : disk);
     // An archive may hold an ISO image or a file system at any offset, but a disk has its table
     // first.
-    isTar = table.partitions().isEmpty() && FileKind.of(disk).contains(FileKind.TAR);
-    isIso = !isTar && VolumeKind.ISO.matches(disk);
+    archive = kind.filter(_ -> table.partitions().isEmpty());
+    isIso = archive.isEmpty() && VolumeKind.ISO.matches(disk);
     for (var partition : table.partitions()) {
       if (!isIso && !PartitionTable.EXTENDED.contains(partition.type())) {
         add(
@@ -104,7 +106,7 @@ public final class DiskInspection {
     if (isIso) {
       return Optional.of(NonDiskMedium.ISO);
     }
-    return Optional.of(NonDiskMedium.TAR).filter(any -> isTar);
+    return archive;
   }
 
   /**
@@ -234,7 +236,7 @@ public final class DiskInspection {
   public List<String> findBootObstacles(Optional<Firmware> bootMode)
       throws IOException, ImageRefusedException {
     List<String> obstacles = new ArrayList<>();
-    if (isIso || isTar) {
+    if (nonDiskMedium().isPresent()) {
       return obstacles;
     }
     boolean triesUefi =
@@ -345,6 +347,9 @@ public final class DiskInspection {
    * cure.
    */
   public String causeOfDifference() {
+    if (archive.isPresent() && archive.get() != NonDiskMedium.TAR) {
+      return "the archive is compressed; for smaller transfers, import it as a plain .tar file";
+    }
     Volume largest =
         Collections.max(volumes, Comparator.comparingLong(volume -> volume.reader().size()));
     return switch (largest.kind()) {

@@ -129,6 +129,10 @@ final class DirectoryPlatformTest {
   @CsvSource({
     "iso, genisoimage -quiet -o 1.raw t",
     "tar, tar -cf 1.raw t",
+    "tar.gz, tar -czf 1.raw t",
+    "tar.xz, tar -cJf 1.raw t",
+    "tar.zst, tar --zstd -cf 1.raw t",
+    "tar.bz2, tar -cjf 1.raw t",
     "tar, genisoimage -quiet -o t/i t; tar -b 1 -cf 1.raw t"
   })
   void anIsoOrAnArchiveArrivesByteForByte(String extension, String command) throws Exception {
@@ -138,6 +142,8 @@ final class DirectoryPlatformTest {
     release(1);
 
     assertThat(images.resolve("web." + extension)).hasSameBinaryContentAs(work.resolve("1.raw"));
+    assertThat(names()).containsExactly("web." + extension, "web.v1." + extension);
+    assertThat(images.resolve("web." + extension + ".sha256")).doesNotExist();
   }
 
   @Test

@@ -106,8 +106,7 @@ class ImageInspectorTest {
     TestImages.qemuImg("convert", "-f", "raw", "-O", "qcow2", raw.toString(), hostile.toString());
     Path back = directory.resolve("json:{}.raw");
 
-    new QemuImg(warning -> {})
-        .convert(inspector.inspect(hostile, ImageFormat.QCOW2), back, () -> {});
+    new QemuImg(true).convert(inspector.inspect(hostile, ImageFormat.QCOW2), back, () -> {});
 
     assertThat(Files.mismatch(raw, back)).isEqualTo(-1);
     assertThat(directory.resolve("x")).doesNotExist();
@@ -126,7 +125,7 @@ class ImageInspectorTest {
     Path back = directory.resolve("back.raw");
     InspectedImage accepted =
         new InspectedImage(DiskFileRange.whole(overlay), format, TestImages.DISK_BYTES, false);
-    new QemuImg(warning -> {}).convert(accepted, back, () -> {});
+    new QemuImg(true).convert(accepted, back, () -> {});
 
     assertThat(Files.readAllBytes(back)).containsOnly(0);
   }
@@ -139,7 +138,7 @@ class ImageInspectorTest {
         new InspectedImage(
             DiskFileRange.whole(image), ImageFormat.QCOW2, TestImages.DISK_BYTES + 512, false);
 
-    assertThatThrownBy(() -> new QemuImg(warning -> {}).convert(larger, back, () -> {}))
+    assertThatThrownBy(() -> new QemuImg(true).convert(larger, back, () -> {}))
         .isInstanceOf(ConversionException.class)
         .hasMessageContaining("a disk of 8388608 bytes from one of 8389120");
     assertThat(back).doesNotExist();

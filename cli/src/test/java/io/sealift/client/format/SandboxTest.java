@@ -10,7 +10,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,7 +31,7 @@ class SandboxTest {
   /** The script simulates a defect in a parser. It gets its input as $1 and its output as $2. */
   private int run(String script, long outputBytes) throws Exception {
     assumeSandbox();
-    try (Sandbox sandbox = Sandbox.inSandbox(input)) {
+    try (Sandbox sandbox = Sandbox.withBubblewrap(input)) {
       List<String> command =
           List.of("/bin/sh", "-c", script, "sh", sandbox.input(), Sandbox.OUTPUT);
       return sandbox.start(command, output, MEMORY_BYTES, outputBytes).waitFor();
@@ -84,7 +83,7 @@ class SandboxTest {
     Path raw = images.rawDisk();
     Path image = images.converted(raw, ImageFormat.QCOW2, "compat=1.1");
     try (TemporaryFile file = TemporaryFile.create(directory)) {
-      new QemuImg(warning -> {})
+      new QemuImg(true)
           .convert(new ImageInspector().inspect(image, ImageFormat.QCOW2), file.path(), () -> {});
 
       assertThat(Files.mismatch(raw, file.path())).isEqualTo(-1);
@@ -146,8 +145,7 @@ class SandboxTest {
       throws Exception {
     input = file;
     assertInputIsReadOnly();
-    new QemuImg(Assertions::fail)
-        .convert(new ImageInspector().inspect(file, format), output, () -> {});
+    new QemuImg(true).convert(new ImageInspector().inspect(file, format), output, () -> {});
     assertThat(Files.mismatch(raw, output)).isEqualTo(-1);
   }
 

@@ -66,10 +66,11 @@ final class TestImages {
     return image;
   }
 
-  void assertConvertsTo(Path raw, InspectedImage image) throws IOException, InterruptedException {
+  void assertConvertsTo(Path raw, InspectedImage image)
+      throws IOException, InterruptedException, ImageRefusedException {
     Path back = directory.resolve("back.raw");
     Files.deleteIfExists(back);
-    new QemuImg(warning -> {}).convert(image, back, () -> {});
+    new QemuImg(true).convert(image, back, () -> {});
     assertThat(Files.mismatch(raw, back)).isEqualTo(-1);
   }
 

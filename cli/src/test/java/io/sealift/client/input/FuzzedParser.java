@@ -13,6 +13,7 @@ import io.sealift.client.format.FileKind;
 import io.sealift.client.format.ImageFormat;
 import io.sealift.client.format.ImageInspector;
 import io.sealift.client.format.ImageRefusedException;
+import io.sealift.client.format.QemuImg;
 import io.sealift.client.nbd.ScriptedPeer;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ProgressDisplay;
@@ -83,7 +84,11 @@ public enum FuzzedParser {
           FailureException {
     try (ImportWorkspace workspace =
         new ImportWorkspace(
-            Path.of("."), 1 << 20, ProgressDisplay.SILENT, UserMessages.to(note -> {}))) {
+            Path.of("."),
+            1 << 20,
+            new QemuImg(true),
+            ProgressDisplay.SILENT,
+            UserMessages.to(note -> {}))) {
       Object _ =
           switch (this) {
             case DISK -> {

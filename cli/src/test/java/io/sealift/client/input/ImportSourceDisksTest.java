@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.sealift.client.format.QemuImg;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ProgressDisplay;
 import io.sealift.client.report.UserMessages;
@@ -43,7 +44,11 @@ class ImportSourceDisksTest {
     StdinDisk piped = new StdinDisk(new ByteArrayInputStream(input), Optional.empty());
     ImportWorkspace workspace =
         new ImportWorkspace(
-            directory, 1 << 20, ProgressDisplay.SILENT, UserMessages.to(notes::add));
+            directory,
+            1 << 20,
+            new QemuImg(true),
+            ProgressDisplay.SILENT,
+            UserMessages.to(notes::add));
     try (ImportSourceDisks source =
         ImportSourceDisks.open(
             List.of(new DiskInput.FromFile(StdinDisk.ARGUMENT)),

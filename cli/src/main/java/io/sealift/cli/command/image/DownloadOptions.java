@@ -73,8 +73,7 @@ final class DownloadOptions {
     if (checksum != null && expected.isEmpty()) {
       expected =
           Optional.of(
-              findInChecksumList(
-                  checksum, input, new HttpDownloadClient(environment, messages), messages));
+              findInChecksumList(checksum, input, new HttpDownloadClient(environment, messages)));
     }
     Optional<ResumableDownload> download = Optional.empty();
     if (input instanceof DiskInput.FromUrl remote) {
@@ -92,16 +91,12 @@ final class DownloadOptions {
   }
 
   private static Checksum findInChecksumList(
-      String text, DiskInput input, HttpDownloadClient client, UserMessages messages)
+      String text, DiskInput input, HttpDownloadClient client)
       throws IOException, InterruptedException, CommandFailure {
     DiskInput list = DiskInput.parse(text, "--checksum");
     byte[] content;
     if (list instanceof DiskInput.FromUrl remote) {
-      if (!remote.url().isSecure()) {
-        messages.warn(
-            "the checksums come over http, so they detect damage but no attack; use https"
-                + " or sha256:HEX");
-      }
+
       content = client.read(remote.url(), ChecksumList.MAX_BYTES);
     } else {
       content = readChecksumList(text);

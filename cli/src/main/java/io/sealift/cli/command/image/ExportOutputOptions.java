@@ -2,17 +2,22 @@ package io.sealift.cli.command.image;
 
 import io.sealift.client.ImageNames;
 import io.sealift.client.disk.FilePermissionCopier;
+import io.sealift.client.format.BoundedImageReader;
 import io.sealift.client.format.DiskFileRange;
 import io.sealift.client.format.ImageFormat;
+import io.sealift.client.format.ImageRefusedException;
 import io.sealift.client.layout.Qcow2Layout;
 import io.sealift.client.report.CommandFailure;
+import io.sealift.client.volume.NonDiskMedium;
 import io.sealift.runtime.file.Directories;
 import java.io.DataInputStream;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -70,8 +75,8 @@ final class ExportOutputOptions {
       throw CommandFailure.usage("--format: must be raw or qcow2");
     }
     String extension = extension().replace(".", "").toLowerCase(Locale.ROOT);
-    if (SUPPORTED_FORMATS.contains(extension)) {
-      if (format != null && !format.equals(extension)) {
+    if (SUPPORTED_FORMATS.contains(extension) || archive().isPresent()) {
+      if (format != null && !format.equals(archive().isPresent() ? "raw" : extension)) {
         throw CommandFailure.usage(
             "--format: %s contradicts the name %s; change one of them".formatted(format, path));
       }
@@ -84,6 +89,37 @@ final class ExportOutputOptions {
     return extension.equals("qcow2") || "qcow2".equals(format)
         ? ImageFormat.QCOW2
         : ImageFormat.RAW;
+  }
+
+  /** Returns the kind of archive that the output's name promises, such as {@code .tar.zst}. */
+  Optional<NonDiskMedium> archive() {
+    return NonDiskMedium.ofArchiveName(path.toString());
+  }
+
+  /** Refuses an archive's name for an image of another kind, because an export converts nothing. */
+  void requireNameFits(ByteBuffer firstBlock) throws IOException, CommandFailure {
+    Optional<NonDiskMedium> content;
+    try {
+      content =
+          NonDiskMedium.ofArchive(
+              new BoundedImageReader(
+                  (target, position) -> {
+                    int length = target.remaining();
+                    target.put(firstBlock.slice((int) position, length));
+                    return length;
+                  },
+                  0,
+                  firstBlock.capacity()));
+    } catch (ImageRefusedException e) {
+      throw new IOException(e.getMessage(), e);
+    }
+    if (!content.equals(archive())) {
+      throw CommandFailure.usage(
+          "--output: cannot write .%s files from this image; export it to .%s"
+              .formatted(
+                  archive().orElseThrow().extension(),
+                  content.map(NonDiskMedium::extension).orElse("qcow2 or .raw")));
+    }
   }
 
   /** Returns the output file's extension including the dot, or an empty string. */
@@ -109,6 +145,13 @@ final class ExportOutputOptions {
     ImageFormat outputFormat = format();
     if (path.toString().equals("-")) {
       requireNoTerminal();
+      Path out = Path.of("/proc/self/fd/1");
+      if (outputFormat == ImageFormat.RAW
+          && Files.exists(out)
+          && DiskFileRange.isBlockDevice(out)) {
+        // A stream writes the boot sector first, and leaves the rest of the device as it is.
+        throw refusal("standard output is a block device; name it with --output, and add --force");
+      }
       return Kind.STREAM;
     }
     if (!Files.exists(path) || !DiskFileRange.isBlockDevice(path)) {

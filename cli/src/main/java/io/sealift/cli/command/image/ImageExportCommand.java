@@ -211,6 +211,9 @@ public final class ImageExportCommand extends ClientCommand {
     Path file = SidecarPath.of(target, ".part");
     TransferProgressPrinter silent = progressPrinter(ProgressDisplay.SILENT, download);
     DiskHashes hashes = download.hashes(silent);
+    if (output.archive().isPresent()) {
+      output.requireNameFits(download.firstBlock(silent));
+    }
     try (PartialExportFile part =
         PartialExportFile.open(file, hashes, download.layout(output.format(), silent))) {
       // Check again under the lock: a concurrent export may have just created the target file.
@@ -271,7 +274,7 @@ public final class ImageExportCommand extends ClientCommand {
       }
       if (size > requiredBytes) {
         printNote(
-            "%s is larger than the disk: its last %s are unchanged"
+            "%s is larger than the disk: its last %s are zeros"
                 .formatted(output.path(), QuantityFormat.bytes(size - requiredBytes)));
       }
     }

@@ -31,6 +31,7 @@ import java.util.function.LongFunction;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ITypeConverter;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.TypeConversionException;
 
@@ -73,6 +74,8 @@ final class ImportFileOptions {
       paramLabel = "DIR",
       description = "Directory for downloads, unpacked and converted disks, and standard input.")
   private @Nullable Path temporaryDirectory;
+
+  @Mixin private SandboxOption sandbox = new SandboxOption();
 
   private final LongFunction<SnapshotGeometry> geometry;
 
@@ -151,7 +154,8 @@ final class ImportFileOptions {
       return ImportSourceDisks.open(
           Stream.concat(Stream.of(importInput.disk()), dataDisks.stream()).toList(),
           new ImportFormatResolver(format(), mayBeTruncated),
-          new ImportWorkspace(tempDirectory(), maxUnpackedBytes, display, messages),
+          new ImportWorkspace(
+              tempDirectory(), maxUnpackedBytes, sandbox.converter(), display, messages),
           Optional.of(new StdinDisk(input, Optional.ofNullable(sizeBytes))),
           importInput.checksum());
     } catch (CommandFailure e) {

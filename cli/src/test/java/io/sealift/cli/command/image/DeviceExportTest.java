@@ -9,6 +9,7 @@ import io.sealift.client.disk.RunningVm;
 import io.sealift.protocol.message.TransferMode;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -48,21 +49,21 @@ class DeviceExportTest extends WithTransfers {
     return disk;
   }
 
-  private void assertDeviceStartsWith(Path disk) throws IOException {
-    byte[] expected = before.clone();
+  private void assertDeviceHasOnly(Path disk) throws IOException {
+    byte[] expected = new byte[before.length];
     ByteBuffer.wrap(expected).put(Files.readAllBytes(disk));
     assertThat(Arrays.mismatch(Files.readAllBytes(directory.resolve("backing")), expected))
         .isEqualTo(-1);
   }
 
   @ParameterizedTest
-  @ValueSource(longs = {1 << 20, 900_001})
+  @ValueSource(longs = {1 << 20, 900_001, 655_360 + 512})
   void theDeviceEqualsTheImage(long sizeBytes) throws IOException {
     Path disk = imported(sizeBytes);
 
     exported("golden:1", volume, "--force");
 
-    assertDeviceStartsWith(disk);
+    assertDeviceHasOnly(disk);
   }
 
   @Test
@@ -72,9 +73,54 @@ class DeviceExportTest extends WithTransfers {
     assertEnded(
         exporting("golden:1", volume, "--force", "--connections=1"), 130, "volume is incomplete");
     agent.fault = n -> 0;
+    // The missing block, and the first one, which is written last.
+    assertThat(exported("golden:1", volume, "--force", "--transfer=plain")).isEqualTo(2 * BLOCK);
+    assertDeviceHasOnly(disk);
+  }
 
-    assertThat(exported("golden:1", volume, "--force", "--transfer=plain")).isEqualTo(BLOCK);
-    assertDeviceStartsWith(disk);
+  @ParameterizedTest
+  @ValueSource(longs = {1 << 20, 768 << 10})
+  void anInterruptedExportLeavesNoPartitionTable(long sizeBytes) throws Exception {
+    Path disk = disk("system.raw", sizeBytes, 0, 3, 9);
+    shell(
+        "for d in system.raw volume; do printf 'label: gpt\\n64,1024' | sfdisk -q --no-reread"
+            + " --no-tell-kernel $d; done");
+    assertEnded(importing(disk), 0, "");
+    interruptAt(agent.requests.get() + 2);
+
+    assertEnded(exporting("golden:1", volume, "--force", "--connections=1"), 130, "incomplete");
+
+    byte[] left = Files.readAllBytes(directory.resolve("backing"));
+    assertThat(Arrays.copyOf(left, BLOCK)).containsOnly(0);
+    assertThat(new String(left, StandardCharsets.ISO_8859_1).indexOf("EFI PART")).isEqualTo(-1);
+    agent.fault = n -> 0;
+    exported("golden:1", volume, "--force");
+    assertDeviceHasOnly(disk);
+    assertThat(exported("golden:1", volume, "--force")).as("received again").isZero();
+    assertDeviceHasOnly(disk);
+  }
+
+  @Test
+  void aDiskOfOneSectorLeavesNoOlderData() throws IOException {
+    Path disk = disk("small.raw", 512, 0);
+    importing(disk);
+
+    exported("golden:1", volume, "--force");
+
+    assertDeviceHasOnly(disk);
+  }
+
+  @Test
+  void aDeviceIsNotWrittenAsAStream() throws Exception {
+    Process export =
+        process("LC_ALL=C", "image", "export", "golden", "--region=a", "--output=-")
+            .redirectOutput(volume.toFile())
+            .start();
+
+    assertThat(export.getErrorStream())
+        .asString(StandardCharsets.UTF_8)
+        .contains("is a block device");
+    assertThat(export.waitFor()).isEqualTo(4);
   }
 
   @Test
@@ -87,7 +133,7 @@ class DeviceExportTest extends WithTransfers {
     coordinator.restartWith(TransferMode.AUTO);
     exported("golden:1", volume, "--force", "--transfer=compact");
 
-    assertDeviceStartsWith(disk);
+    assertDeviceHasOnly(disk);
   }
 
   @Test

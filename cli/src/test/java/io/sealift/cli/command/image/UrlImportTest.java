@@ -60,15 +60,33 @@ class UrlImportTest extends WithTransfers {
 
     assertThat(run.exitCode()).as(run.err()).isZero();
     assertThat(run.err())
-        .contains(
-            "warning: the checksums come over http",
-            "continuing after 64.0 KiB",
-            "Imported as debian-12",
-            "size 128.0 KiB");
+        .contains("continuing after 64.0 KiB", "Imported as debian-12", "size 128.0 KiB");
     assertThat(run.err() + proxy.seen)
         .doesNotContain("secret")
         .contains("sha512:" + sum("SHA-512"));
     assertThat(cached()).extracting(path -> path.getFileName().toString()).containsExactly("lock");
+  }
+
+  @Test
+  void checksumsOverPlainHttpAreRefusedBeforeAnyRequest() {
+    variables.put("HTTP_PROXY", "http://127.0.0.1:" + server.port());
+
+    assertEnded(
+        importing(secretUrl, "--checksum", "http://mirror.invalid/SUMS"), 4, "prove nothing");
+    assertThat(server.seen).isEmpty();
+  }
+
+  @Test
+  void checksumsAreRefusedAfterARedirectToPlainHttp() throws Exception {
+    variables.put("HTTP_PROXY", "http://127.0.0.1:" + server.port());
+    server.answer(WebServer.redirect("http://mirror.invalid/SUMS"));
+    assertEnded(importing(secretUrl, "--checksum", server.url("/SUMS")), 4, "prove nothing");
+
+    try (WebServer secure = secureServer()) {
+      secure.answer(WebServer.redirect("http://mirror.invalid/SUMS"));
+      String list = "https://localhost:%d/SUMS".formatted(secure.port());
+      assertEnded(importing(secretUrl, "--checksum", list), 4, "from https to http");
+    }
   }
 
   @Test

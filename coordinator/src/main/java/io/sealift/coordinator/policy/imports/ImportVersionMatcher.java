@@ -38,7 +38,7 @@ import java.util.stream.Stream;
 
 /**
  * Decides whether an import is a new version, repeats an existing one, or resumes an upload, as
- * {@code docs/reference/files.md} specifies. Has no side effects, so dry runs use it too.
+ * {@code docs/guides/files.md} specifies. Has no side effects, so dry runs use it too.
  */
 public final class ImportVersionMatcher {
   /** How many versions are searched for unfinished imports, to keep the response small. */

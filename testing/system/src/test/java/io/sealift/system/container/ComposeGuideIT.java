@@ -33,8 +33,6 @@ class ComposeGuideIT {
   /** Two thirds of it are data, which is more than the container's memory. */
   private static final int MEBIBYTES = 780;
 
-  private static final String SANDBOX_WARNING = "warning: qemu-img runs without a sandbox";
-
   private static final String OVF =
       """
       <Envelope xmlns="urn:ovf" xmlns:ovf="urn:ovf">
@@ -90,12 +88,11 @@ class ComposeGuideIT {
     Path disk = DiskImages.write(directory.resolve("disk.raw"), 12, 41);
     cluster.shell(directory, "qemu-img convert -f raw -O qcow2 disk.raw web.qcow2");
 
-    Terminal.Ended ended = cluster.shell(directory, printedCommands());
+    cluster.shell(directory, printedCommands());
 
     Path exported = directory.resolve("files/web.raw");
     DiskImages.assertSame(exported, disk);
     assertThat(Files.getOwner(exported)).isEqualTo(Files.getOwner(disk));
-    assertThat(ended.err()).as("a qcow2 file needs no qemu-img").doesNotContain(SANDBOX_WARNING);
   }
 
   @Test
@@ -123,7 +120,7 @@ class ComposeGuideIT {
             ./sealift compose image import disk.ova --region north --name formats \\
               --data-disk=disk.{vmdk,vhd,vhdx,vdi,qcow2.{xz,zst,bz2}}
             """);
-    assertThat(converted.err()).containsOnlyOnce(SANDBOX_WARNING);
+    assertThat(converted.err()).doesNotContain("sandbox");
 
     byte[] packed = Files.readAllBytes(directory.resolve("files/disk.qcow2.gz"));
     String host =

@@ -181,7 +181,7 @@ class FollowPatternIT {
 
     office(
         "cmp till-rescue.iso /srv/images/till-rescue.iso",
-        "cmp till-ct.tar /srv/images/till-ct.tar",
+        "cmp till-ct.tar.gz /srv/images/till-ct.tar.gz",
         "cp /srv/images/till-rescue.iso /mnt");
     assertThat(
             Shell.exitCode(
