@@ -75,7 +75,7 @@ public final class ApiClient {
   }
 
   /** The part that the answer to any change may have. */
-  record Changed(List<Consequence> consequences) {}
+  record Changed(Optional<List<Consequence>> consequences) {}
 
   /** Creates a client that retries for up to {@code timeout} during a coordinator outage. */
   public ApiClient(ClientSettings settings, Duration timeout) {
@@ -253,10 +253,10 @@ public final class ApiClient {
   private <A> A decode(ApiRoute<?, A> route, BufferedResponse response) throws IOException {
     try {
       A answer = ApiJson.decode(response, route.responseType());
-      if (!route.method().equals("GET")
-          && !route.isDryRun()
-          && ApiJson.tree(answer).has("consequences")) {
-        callbacks.onConsequences().accept(ApiJson.decode(response, Changed.class).consequences());
+      if (!route.method().equals("GET") && !route.isDryRun()) {
+        ApiJson.decode(response, Changed.class)
+            .consequences()
+            .ifPresent(callbacks.onConsequences());
       }
       return answer;
     } catch (NewerReleaseException e) {

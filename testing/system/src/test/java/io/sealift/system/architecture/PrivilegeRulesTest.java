@@ -23,7 +23,7 @@ class PrivilegeRulesTest {
       after RootPathChecks: ClusterFinder TrialClusterStartupLock SiteLoginStore KafkaAdminOptions KnownSitesCache
       after RootPathChecks: ResumableDownload DownloadDirectory NativeTempDirectoryCheck PartialDownload SavedContexts
       in the checked cache: TemplateDiskCache HookScriptPlatform FollowEntryRemover IncusPlatform OciRegistryPlatform TarFile
-      in the checked cache: CachedDisk LastFollowResult PatternPass ProxmoxPlatform DiskDownload FollowedImageDownloader
+      in the checked cache: InheritedSettings CachedDisk LastFollowResult PatternPass ProxmoxPlatform DiskDownload FollowedImageDownloader
       after RootPathChecks: DirectoryPlatform
       in a checked site, or as its user: BrokerStorage FreePortFinder JournalRestorer
       in a checked site, or as its user: MachineLayout Role BackedUpSiteFiles SettingsFile
