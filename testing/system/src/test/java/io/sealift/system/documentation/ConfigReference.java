@@ -23,6 +23,9 @@ public final class ConfigReference {
 
       Durations and sizes need a unit: `ms`, `s`, `m`, `h`, `d`; `B`, `KiB`, `MiB`, `GiB`, `TiB`. Commas separate the entries
       of a list.
+
+      A default applies if neither the file nor a variable has the key. The files that `server init` and `join` write override
+      some defaults: they listen on `0.0.0.0`, and give the agent [fixed ports](../guides/sites.md#ports).
       """;
 
   private ConfigReference() {}
