@@ -200,7 +200,7 @@ public record KeyRingRestorer(
    * Merges the backed-up key ring that {@code sealift join} has received into the local one.
    * Retires the received key versions, so that new data is encrypted with fresh key versions.
    *
-   * @throws CommandFailure with {@code REFUSED} if the rings cannot be merged
+   * @throws CommandFailure with {@code REFUSED} if the region has a ring with another id
    * @throws IOException if the ring belongs to another region
    */
   public void importRing(BackupContents ring, Consumer<String> onChange)

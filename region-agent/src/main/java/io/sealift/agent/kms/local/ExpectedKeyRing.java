@@ -105,7 +105,8 @@ record ExpectedKeyRing(KeyRingAccepted accepted, List<KeyKnown> keys) {
             updatedRing.with(
                 new KeyRing.Entry(
                     key.withStateOf(journalDescription.reconciledWith(key.describe(ring.region()))),
-                    entry.get().material()));
+                    entry.get().material(),
+                    entry.get().forks()));
       }
     }
     return updatedRing;
@@ -171,7 +172,9 @@ record ExpectedKeyRing(KeyRingAccepted accepted, List<KeyKnown> keys) {
           material.add(newMaterial.get());
         }
         updatedRing =
-            updatedRing.with(new KeyRing.Entry(key.withVersionsAt(versionTimes, now), material));
+            updatedRing.with(
+                new KeyRing.Entry(
+                    key.withVersionsAt(versionTimes, now), material, entry.get().forks()));
       }
     }
     return updatedRing;

@@ -9,11 +9,15 @@ import io.sealift.model.RegionId;
 import io.sealift.model.SortedLists;
 import io.sealift.protocol.message.KeyDescription;
 import io.sealift.security.recovery.BackupSigner;
+import java.security.MessageDigest;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -37,13 +41,31 @@ record KeyRing(KeyRingId ringId, RegionId region, List<Entry> keys, List<KeyId> 
    */
   static final int MAX_KEYS_EVER = 1_000_000;
 
+  /** The bytes of one version of a key. The time tells versions with the same number apart. */
+  @SuppressWarnings("ArrayRecordComponent") // Rings share the array, and isSame compares it.
+  record Secret(int version, Instant madeAt, byte[] material) {
+    boolean isSame(Secret other) {
+      return version == other.version
+          && madeAt.equals(other.madeAt)
+          && MessageDigest.isEqual(material, other.material);
+    }
+  }
+
   /**
    * A key and the bytes of its versions, oldest first. A version that was declared lost has no
    * bytes. Do not change the arrays, because many rings share them.
+   *
+   * @param forks the versions of other histories, in which a rotation has used the same number.
+   *     They only decrypt. Absent if there is none, so that earlier releases can read the ring
    */
-  record Entry(LocalKey key, List<byte[]> material) {
+  record Entry(LocalKey key, List<byte[]> material, Optional<List<Secret>> forks) {
+    Entry(LocalKey key, List<byte[]> material) {
+      this(key, material, Optional.empty());
+    }
+
     Entry {
       material = List.copyOf(material);
+      forks = forks.filter(list -> !list.isEmpty()).map(List::copyOf);
       if (material.size() != key.version()) {
         throw new IllegalArgumentException("key ring lacks versions of key " + key.keyId());
       }
@@ -69,6 +91,30 @@ record KeyRing(KeyRingId ringId, RegionId region, List<Entry> keys, List<KeyId> 
       return new KeyWrapCipher(key.keyId(), version, material.get(version - 1));
     }
 
+    /** Returns the versions that have bytes, followed by those of other histories. */
+    Stream<Secret> secrets() {
+      return Stream.concat(
+          IntStream.rangeClosed(1, key.version())
+              .filter(this::hasVersion)
+              .mapToObj(
+                  version -> new Secret(version, key.madeAt(version), material.get(version - 1))),
+          forks.stream().flatMap(List::stream));
+    }
+
+    /** Decrypts with the version of this number from any history. Empty if none of them fits. */
+    Optional<byte[]> open(int version, String blob, byte[] context) throws KmsException {
+      return cipher(version)
+          .open(blob, context)
+          .or(() ->
+              forks.stream()
+                  .flatMap(List::stream)
+                  .filter(fork -> fork.version() == version)
+                  .flatMap(fork ->
+                      new KeyWrapCipher(key.keyId(), version, fork.material())
+                          .open(blob, context).stream())
+                  .findFirst());
+    }
+
     /**
      * Returns an entry with the updated key {@code updatedKey}. If that key has a new version,
      * {@code newMaterial} becomes its key material.
@@ -78,7 +124,7 @@ record KeyRing(KeyRingId ringId, RegionId region, List<Entry> keys, List<KeyId> 
       if (updatedKey.version() > key.version()) {
         updatedMaterial.add(newMaterial);
       }
-      return new Entry(updatedKey, updatedMaterial);
+      return new Entry(updatedKey, updatedMaterial, forks);
     }
   }
 
@@ -144,12 +190,13 @@ record KeyRing(KeyRingId ringId, RegionId region, List<Entry> keys, List<KeyId> 
       return List.of();
     }
     List<Instant> expectedTimes = expected.versionTimes();
-    List<Instant> actualTimes =
-        entry.map(existing -> existing.key().describe(region).versionTimes()).orElse(List.of());
+    Set<Map.Entry<Integer, Instant>> present =
+        entry.stream()
+            .flatMap(Entry::secrets)
+            .map(secret -> Map.entry(secret.version(), secret.madeAt()))
+            .collect(Collectors.toSet());
     return IntStream.rangeClosed(1, expectedTimes.size())
-        .filter(version ->
-            entry.filter(existing -> existing.hasVersion(version)).isEmpty()
-                || !actualTimes.get(version - 1).equals(expectedTimes.get(version - 1)))
+        .filter(version -> !present.contains(Map.entry(version, expectedTimes.get(version - 1))))
         .boxed()
         .toList();
   }

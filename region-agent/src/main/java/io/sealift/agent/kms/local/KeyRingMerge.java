@@ -1,14 +1,16 @@
 package io.sealift.agent.kms.local;
 
+import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
 /**
  * Merges a backup into a key ring, adding the keys and versions that only the backup has. The ring
- * loses no key, version or later change.
+ * loses no key, version or later change. If a key was rotated both before and after a rollback, the
+ * ring keeps both versions of that number, because either may protect data.
  */
 final class KeyRingMerge {
   private final List<String> added = new ArrayList<>();
@@ -50,49 +52,43 @@ final class KeyRingMerge {
 
   private void merge(KeyRing.Entry currentEntry, KeyRing.Entry backupEntry) {
     LocalKey key = currentEntry.key();
-    for (int index = 0; index < Math.min(key.version(), backupEntry.key().version()); index++) {
-      if (currentEntry.hasVersion(index + 1)
-          && backupEntry.hasVersion(index + 1)
-          && !Arrays.equals(
-              currentEntry.material().get(index), backupEntry.material().get(index))) {
-        problems.add(
-            ("version %d of key %s differs from the saved one, because the key was rotated both"
-                 + " before and after a rollback. The local ring was kept, because its images may"
-                 + " need it. To use the saved ring instead, move the local one away and repeat the"
-                 + " command")
-                .formatted(index + 1, key.keyId()));
-        return;
-      }
-    }
-    // Take each version's key material from the ring that has it, because either ring may have lost
-    // a version.
-    List<byte[]> material =
-        IntStream.rangeClosed(1, Math.max(key.version(), backupEntry.key().version()))
-            .mapToObj(version ->
-                (currentEntry.hasVersion(version) || version > backupEntry.key().version()
-                        ? currentEntry
-                        : backupEntry)
-                    .material()
-                    .get(version - 1))
-            .toList();
-    if (backupEntry.key().version() > key.version()) {
-      LocalKey mergedKey =
-          hasAllChangesOf(backupEntry.key(), key)
-              ? backupEntry.key()
-              : backupEntry.key().noMoreUsableThan(key);
+    LocalKey saved = backupEntry.key();
+    List<KeyRing.Secret> secrets = new ArrayList<>(currentEntry.secrets().toList());
+    List<KeyRing.Secret> newSecrets =
+        backupEntry.secrets().filter(secret -> secrets.stream().noneMatch(secret::isSame)).toList();
+    secrets.addAll(newSecrets);
+    if (saved.version() > key.version()) {
       addEntry(
-          new KeyRing.Entry(mergedKey, material),
-          "version %d of key %s".formatted(mergedKey.version(), key.keyId()));
-    } else if (backupEntry.key().version() == key.version()
-        && hasAllChangesOf(backupEntry.key(), key)
-        && !hasAllChangesOf(key, backupEntry.key())) {
-      addEntry(
-          new KeyRing.Entry(backupEntry.key(), material), "the last change of key " + key.keyId());
-    } else if (IntStream.rangeClosed(1, key.version())
-        .anyMatch(
-            version -> backupEntry.hasVersion(version) && !currentEntry.hasVersion(version))) {
-      addEntry(new KeyRing.Entry(key, material), "a lost version of key " + key.keyId());
+          entryOf(hasAllChangesOf(saved, key) ? saved : saved.noMoreUsableThan(key), secrets),
+          "version %d of key %s".formatted(saved.version(), key.keyId()));
+    } else if (saved.version() == key.version()
+        && hasAllChangesOf(saved, key)
+        && !hasAllChangesOf(key, saved)) {
+      addEntry(entryOf(saved, secrets), "the last change of key " + key.keyId());
+    } else if (!newSecrets.isEmpty()) {
+      addEntry(entryOf(key, secrets), "a lost version of key " + key.keyId());
     }
+  }
+
+  /**
+   * Gives each version of the key the secret of its own history, or else that of another, because
+   * either ring may have lost a version. The remaining secrets become forks.
+   */
+  private static KeyRing.Entry entryOf(LocalKey key, List<KeyRing.Secret> secrets) {
+    List<KeyRing.Secret> forks = new ArrayList<>(secrets);
+    List<byte[]> material = new ArrayList<>();
+    for (int version : IntStream.rangeClosed(1, key.version()).toArray()) {
+      Instant madeAt = key.madeAt(version);
+      byte[] bytes =
+          secrets.stream()
+              .filter(secret -> secret.version() == version)
+              .min(Comparator.comparing(secret -> !secret.madeAt().equals(madeAt)))
+              .map(KeyRing.Secret::material)
+              .orElse(new byte[0]);
+      material.add(bytes);
+      forks.removeIf(new KeyRing.Secret(version, madeAt, bytes)::isSame);
+    }
+    return new KeyRing.Entry(key, material, Optional.of(forks));
   }
 
   private static boolean hasAllChangesOf(LocalKey key, LocalKey other) {

@@ -270,6 +270,10 @@ record LocalKey(
             .isPresent();
   }
 
+  Instant madeAt(int number) {
+    return number == 1 ? createdAt : rotation.orElseThrow().madeAt().get(number - 2);
+  }
+
   boolean canRotate() {
     return state == KeyState.ENABLED && version < KeyRotation.MAX_VERSIONS;
   }

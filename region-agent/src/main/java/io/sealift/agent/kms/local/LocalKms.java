@@ -109,8 +109,7 @@ public final class LocalKms implements Kms {
     KeyRing.Entry entry = keyRing.current().require(wrapped.keyId());
     requireEnabled(entry.key());
     return entry
-        .cipher(wrapped.keyVersion())
-        .open(wrapped.blob(), context.canonicalBytes())
+        .open(wrapped.keyVersion(), wrapped.blob(), context.canonicalBytes())
         .map(DataKey::takeOwnershipOf)
         .orElseThrow(() ->
             new KmsException(

@@ -11,18 +11,22 @@ import io.sealift.model.TaskId;
 import io.sealift.protocol.message.KeyDescription;
 import io.sealift.protocol.message.KeyState;
 import io.sealift.runtime.file.AtomicFile;
+import io.sealift.runtime.json.StrictJson;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.assertj.core.api.ThrowingConsumer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A restore of a key ring onto what the directory holds. */
@@ -139,20 +143,67 @@ class KeyRingBackupCopyTest {
         .isEqualTo(disabledInBackup ? KeyState.DISABLED : KeyState.ENABLED);
   }
 
+  /** Rotates the key, and returns the check that a ring has each new version and opens its data. */
+  private ThrowingConsumer<KeyRing> history(int rotations, Instant time) throws KmsException {
+    Map<Integer, String> blobs = new HashMap<>();
+    byte[] secret = material();
+    byte[] context = {1};
+    for (int i = 0; i < rotations; i++) {
+      KeyRing.Entry entry =
+          directory
+              .change(ring ->
+                  ring.with(
+                      ring.require(KEY).withKey(ring.require(KEY).key().rotated(time), material())))
+              .require(KEY);
+      int version = entry.currentVersion();
+      blobs.put(version, entry.cipher(version).seal(secret, context, random));
+    }
+    KeyDescription inJournal = directory.read().require(KEY).key().describe(REGION);
+    return ring -> {
+      assertThat(ring.missingVersions(inJournal)).isEmpty();
+      for (var blob : blobs.entrySet()) {
+        assertThat(ring.require(KEY).open(blob.getKey(), blob.getValue(), context))
+            .contains(secret);
+        assertThat(ring.require(KEY).open(blob.getKey(), blob.getValue(), new byte[] {2}))
+            .isEmpty();
+      }
+    };
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1,1,60", "1,1,0", "3,1,60", "1,3,60"})
+  void twoHistoriesThatRotatedTheSameKeyAreMergedAndTheDataOfBothOpens(
+      int saved, int local, int secondsLater) throws Exception {
+    KeyRingBackupCopy older = KeyRingBackupCopy.read(place());
+    ThrowingConsumer<KeyRing> first = history(saved, NOW);
+    KeyRingBackupCopy backup = KeyRingBackupCopy.read(place());
+    putBack(older);
+    ThrowingConsumer<KeyRing> second = history(local, NOW.plusSeconds(secondsLater));
+
+    assertThat(backup.restoreTo(place(), NOW).problems()).isEmpty();
+
+    assertThat(KeyRingBackupCopy.read(place()).ring()).satisfies(first, second);
+    assertThat(backup.restoreTo(place(), NOW).changes()).isEmpty();
+
+    // The backup of a merged ring carries both histories into a third one.
+    rotate();
+    KeyRingBackupCopy merged = KeyRingBackupCopy.read(place());
+    putBack(older);
+    ThrowingConsumer<KeyRing> third = history(2, NOW.plusSeconds(120));
+    merged.restoreTo(place(), NOW);
+    assertThat(KeyRingBackupCopy.read(place()).ring()).satisfies(first, second, third);
+  }
+
   @Test
-  void aVersionThatDiffersIsKeptAndNamed() throws Exception {
+  void aMergedRingWithOneHistoryHasNoFieldThatEarlierReleasesRefuse() throws Exception {
     KeyRingBackupCopy older = KeyRingBackupCopy.read(place());
     rotate();
     KeyRingBackupCopy backup = KeyRingBackupCopy.read(place());
     putBack(older);
-    rotate();
-    byte[] forked = file();
 
-    assertThat(backup.restoreTo(place(), NOW).problems())
-        .singleElement()
-        .asString()
-        .startsWith("version 2 of key key-a differs");
-    assertThat(file()).isEqualTo(forked);
+    backup.restoreTo(place(), NOW);
+
+    assertThat(StrictJson.text(KeyRingBackupCopy.read(place()).ring())).doesNotContain("forks");
   }
 
   @Test

@@ -44,8 +44,7 @@ public record KeyRingReader(KeyRingLocator locator) implements KeyWrapper {
     return new PersistentKeyRing(locator, new SecureRandom())
         .read()
         .require(wrapped.keyId())
-        .cipher(wrapped.keyVersion())
-        .open(blob, context.canonicalBytes())
+        .open(wrapped.keyVersion(), blob, context.canonicalBytes())
         .map(DataKey::takeOwnershipOf)
         .orElseThrow(
             () -> new KmsException(FailureCode.KEY_NOT_FOUND, "another key has wrapped it"));
