@@ -20,6 +20,7 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -75,24 +76,38 @@ public final class InitKafkaCommand extends Subcommand {
   @Option(
       names = "--remove",
       split = ",",
-      paramLabel = "REGION",
+      paramLabel = "NAME",
       description =
-          "Regions that no longer exist: delete their topics with all records, and their rules.")
-  private List<String> regionsToRemove = List.of();
+          "Regions that no longer exist, or producer:ACCOUNT after its key is deleted: delete their"
+              + " rules, and their topics with all records.")
+  private List<String> toRemove = List.of();
+
+  @Option(
+      names = "--acls-deleted",
+      description =
+          "With --remove, for a user that may not manage ACLs: the team that runs Kafka has ended"
+              + " the rights, so delete only the topics.")
+  private boolean areAclsDeleted;
 
   @Override
   protected void run() throws IOException, InterruptedException, CommandFailure {
     CountOptionValidator.requireUpTo(MAX_REPLICAS, "--replication-factor", replicas);
     List<RegionId> activeRegions = RegionNameParser.parse("--regions", regions);
-    List<RegionId> deletedRegions = RegionNameParser.parse("--remove", regionsToRemove);
+    List<RegionId> deletedRegions =
+        RegionNameParser.parse(
+            "--remove", toRemove.stream().filter(name -> !name.contains(":")).toList());
+    List<KafkaRole.AccountProducer> deletedProducers = parseProducers();
     List<KafkaUser> namedUsers = parseUsers(activeRegions);
-    if (activeRegions.isEmpty() && deletedRegions.isEmpty() && namedUsers.isEmpty()) {
+    if (activeRegions.isEmpty() && toRemove.isEmpty() && namedUsers.isEmpty()) {
       throw CommandFailure.usage("give --regions, --remove or both");
     }
     if (!Collections.disjoint(activeRegions, deletedRegions)) {
       throw CommandFailure.usage("--remove and --regions must not name the same region");
     }
-    if (isDryRun && !deletedRegions.isEmpty()) {
+    if (namedUsers.stream().anyMatch(user -> deletedProducers.contains(user.role()))) {
+      throw CommandFailure.usage("--remove and --user must not name the same producer");
+    }
+    if (isDryRun && !toRemove.isEmpty()) {
       throw CommandFailure.usage("--dry-run and --remove: use only one of them");
     }
     Topics topics = parsePrefix();
@@ -103,6 +118,12 @@ public final class InitKafkaCommand extends Subcommand {
     KafkaSettings kafka = options.kafka().withTopics(topics);
     KafkaFeatureCheck.require(kafka);
     ClusterProvisioner provisioner = new ClusterProvisioner(kafka);
+    // The topics tell a coordinator that the rights remain, so they must not go before the ACLs.
+    if (!toRemove.isEmpty() && !areAclsDeleted && !provisioner.mayManageAcls()) {
+      throw CommandFailure.refused(
+          "this Kafka user may not manage ACLs, so the rights of %s would remain; ask the team that runs Kafka to delete the ACLs, or to change a password that the roles share, and then add --acls-deleted"
+              .formatted(String.join(", ", toRemove)));
+    }
     // Create first, so that a refused topic leaves the earlier users and regions as they were.
     ClusterProvisioner.Outcome outcome =
         activeRegions.isEmpty() && namedUsers.isEmpty()
@@ -110,7 +131,26 @@ public final class InitKafkaCommand extends Subcommand {
             : provisioner.provision(
                 provisioner.requirements(activeRegions, namedUsers, (short) replicas),
                 activeRegions);
-    print(outcome, provisioner.remove(deletedRegions, namedUsers));
+    print(
+        outcome,
+        provisioner.remove(deletedRegions, namedUsers),
+        provisioner.removeProducers(deletedProducers));
+  }
+
+  private List<KafkaRole.AccountProducer> parseProducers() throws CommandFailure {
+    List<KafkaRole.AccountProducer> producers = new ArrayList<>();
+    for (String text : toRemove) {
+      try {
+        if (text.contains(":")
+            && KafkaRole.parse(text) instanceof KafkaRole.AccountProducer producer) {
+          producers.add(producer);
+        }
+      } catch (IllegalArgumentException e) {
+        throw new CommandFailure(
+            ExitCode.USAGE, "--remove %s: must be a region or producer:ACCOUNT".formatted(text), e);
+      }
+    }
+    return producers;
   }
 
   /**
@@ -163,15 +203,30 @@ public final class InitKafkaCommand extends Subcommand {
     return parsed;
   }
 
-  private void print(ClusterProvisioner.Outcome outcome, ClusterProvisioner.Outcome deletion) {
+  private void print(
+      ClusterProvisioner.Outcome outcome,
+      ClusterProvisioner.Outcome deletion,
+      ClusterProvisioner.Outcome producers) {
     Map<String, List<String>> result = new LinkedHashMap<>();
     List<String> lines = new ArrayList<>();
     List<String> warnings = new ArrayList<>(outcome.warnings());
-    warnings.addAll(deletion.warnings());
+    if (!areAclsDeleted) {
+      warnings.addAll(deletion.warnings());
+    }
     report("topics", "created topic ", outcome.topics(), result, lines);
     report("rules", "created rule: ", outcome.acls(), result, lines);
-    report("deletedTopics", "deleted topic ", deletion.topics(), result, lines);
-    report("deletedRules", "deleted rule: ", deletion.acls(), result, lines);
+    report(
+        "deletedTopics",
+        "deleted topic ",
+        Stream.concat(deletion.topics().stream(), producers.topics().stream()).toList(),
+        result,
+        lines);
+    report(
+        "deletedRules",
+        "deleted rule: ",
+        Stream.concat(deletion.acls().stream(), producers.acls().stream()).toList(),
+        result,
+        lines);
     if (lines.isEmpty()) {
       lines.add(
           warnings.isEmpty()

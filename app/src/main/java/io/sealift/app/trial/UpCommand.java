@@ -81,7 +81,9 @@ public final class UpCommand extends Subcommand {
       names = "--disk-reserve",
       paramLabel = "SIZE",
       converter = ByteCountConverter.class,
-      description = "Disk space that copies and imports leave free; by default 256MiB.")
+      description =
+          "Disk space that copies and imports leave free; by default a tenth of the disk, and at"
+              + " most 10GiB.")
   private @Nullable Long diskReserve;
 
   @Mixin private TrialSiteOptions siteOptions = new TrialSiteOptions();

@@ -1,6 +1,7 @@
 package io.sealift.client.follow;
 
 import io.sealift.client.report.QuantityFormat;
+import io.sealift.runtime.file.DiskReserve;
 import java.nio.file.Path;
 
 /**
@@ -9,13 +10,6 @@ import java.nio.file.Path;
  * @param location the location's name for messages, such as {@code the storage local-lvm}
  */
 public record SpaceCheck(String location, long neededBytes, long freeBytes, long totalBytes) {
-  /**
-   * The divisor for the default free-space reserve: one tenth of the storage, capped at {@link
-   * #MAX_DEFAULT_RESERVE}.
-   */
-  private static final int DEFAULT_RESERVE_DIVISOR = 10;
-
-  private static final long MAX_DEFAULT_RESERVE = 10L << 30;
 
   /** Creates a check of {@code neededBytes} against the free space in an existing directory. */
   static SpaceCheck in(Path directory, String location, long neededBytes) {
@@ -54,8 +48,6 @@ public record SpaceCheck(String location, long neededBytes, long freeBytes, long
   }
 
   private long reserveBytes(ImageFollowConfig config) {
-    return config
-        .reserveBytes()
-        .orElse(Math.min(MAX_DEFAULT_RESERVE, totalBytes / DEFAULT_RESERVE_DIVISOR));
+    return config.reserveBytes().orElse(DiskReserve.defaultFor(totalBytes));
   }
 }

@@ -13,8 +13,10 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.DescribeClusterOptions;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.errors.ClusterAuthorizationException;
 import org.apache.kafka.common.errors.GroupIdNotFoundException;
 import org.apache.kafka.common.errors.GroupNotEmptyException;
@@ -26,9 +28,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Creates the Kafka topics, ACLs and quotas that an installation needs before it starts.
- * Idempotent. Deletes only the topics and ACLs of removed regions and replaced users, and never
- * anything outside the installation's own topics and groups. Other unneeded ACLs may belong to an
- * operator, so they are only reported.
+ * Idempotent. Deletes only the topics and ACLs of removed regions, producers and replaced users,
+ * and never anything outside the installation's own topics and groups. Other unneeded ACLs may
+ * belong to an operator, so they are only reported.
  *
  * <p>A tenant with rights only on the installation's prefix cannot manage ACLs or quotas. It gets
  * the topics and a warning.
@@ -296,28 +298,65 @@ public record ClusterProvisioner(KafkaSettings kafka) implements KafkaAdministra
   @Override
   public List<String> deleteTopics(Collection<RegionId> removedRegions)
       throws IOException, InterruptedException {
-    Set<String> topics =
-        new TreeSet<>(TopicDescription.namesOfRegions(kafka.topics(), removedRegions));
+
     try (Admin admin = Admin.create(kafka.admin())) {
       // Delete the groups first, because a broker can refuse that just after deleting their topics.
       removeGroups(admin, removedRegions);
-      topics.retainAll(AdminFutures.await(admin.listTopics().names()));
-      for (var deletion : admin.deleteTopics(topics).topicNameValues().values()) {
-        try {
-          AdminFutures.await(deletion);
-        } catch (UnknownTopicOrPartitionException e) {
-          // Harmless: the client may have retried a deletion that a busy broker had already done.
-          LOGGER.atDebug().addKeyValue("reason", e.toString()).log("topic is deleted already");
-        }
-      }
-      AdminFutures.awaitBrokers(
-          "topics were deleted",
-          () -> Collections.disjoint(AdminFutures.await(admin.listTopics().names()), topics));
-      return List.copyOf(topics);
+      return deleteExisting(admin, TopicDescription.namesOfRegions(kafka.topics(), removedRegions));
     } catch (KafkaException e) {
       throw new IOException(
           "cannot remove %s from Kafka: %s".formatted(removedRegions, e.getMessage()), e);
     }
+  }
+
+  /** Whether this user may delete ACLs. */
+  public boolean mayManageAcls() throws IOException, InterruptedException {
+    try (Admin admin = Admin.create(kafka.admin())) {
+      var options = new DescribeClusterOptions().includeAuthorizedOperations(true);
+      return AdminFutures.await(admin.describeCluster(options).authorizedOperations())
+          .contains(AclOperation.ALTER);
+    } catch (KafkaException e) {
+      throw provisioningFailure(e);
+    }
+  }
+
+  /**
+   * Deletes the ACLs of producers, if this user may, and then the topics of their events.
+   *
+   * @throws IOException if Kafka refuses or does not answer
+   */
+  public Outcome removeProducers(List<KafkaRole.AccountProducer> producers)
+      throws IOException, InterruptedException {
+    if (producers.isEmpty()) {
+      return Outcome.NONE;
+    }
+    try (Admin admin = Admin.create(kafka.admin())) {
+      AclClient acls = new AclClient(admin, kafka.topics());
+      List<String> deleted =
+          mayManageAcls() ? acls.delete(acls.read().ofProducers(producers)) : List.of();
+      List<String> names = producers.stream().map(role -> role.eventTopic(kafka.topics())).toList();
+      return new Outcome(deleteExisting(admin, names), deleted, List.of(), List.of());
+    } catch (KafkaException e) {
+      throw provisioningFailure(e);
+    }
+  }
+
+  private static List<String> deleteExisting(Admin admin, Collection<String> names)
+      throws IOException, InterruptedException {
+    Set<String> topics = new TreeSet<>(names);
+    topics.retainAll(AdminFutures.await(admin.listTopics().names()));
+    for (var deletion : admin.deleteTopics(topics).topicNameValues().values()) {
+      try {
+        AdminFutures.await(deletion);
+      } catch (UnknownTopicOrPartitionException e) {
+        // Harmless: the client may have retried a deletion that a busy broker had already done.
+        LOGGER.atDebug().addKeyValue("reason", e.toString()).log("topic is deleted already");
+      }
+    }
+    AdminFutures.awaitBrokers(
+        "topics were deleted",
+        () -> Collections.disjoint(AdminFutures.await(admin.listTopics().names()), topics));
+    return List.copyOf(topics);
   }
 
   private void removeGroups(Admin admin, Collection<RegionId> regions) throws InterruptedException {

@@ -4,6 +4,7 @@ import io.sealift.model.RegionId;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -86,6 +87,47 @@ record ExistingAcls(Topics topics, Set<AclBinding> all) {
         .filter(
             isInRegions.or(isOnDirectives.and(acl -> leavingUsers.contains(KafkaAcls.userOf(acl)))))
         .filter(acl -> isAffected.test(KafkaAcls.userOf(acl)))
+        .toList();
+  }
+
+  /** Whether a site's user has any right on the topics or the group of this region. */
+  boolean grantsSite(RegionId region) {
+    List<String> coordinators = usersOf(KafkaRole.COORDINATOR);
+    return !usersOf(new KafkaRole.Agent(region)).isEmpty()
+        || !ofRegions(List.of(region), user -> !coordinators.contains(user)).isEmpty();
+  }
+
+  /** Returns the users that may read events, each with the producer's role that allows it. */
+  List<KafkaUser> producers() {
+    return own()
+        .filter(acl ->
+            acl.pattern().resourceType() == ResourceType.TOPIC
+                && acl.entry().operation() == AclOperation.READ)
+        .<KafkaUser>mapMulti((acl, users) -> {
+          String topic = acl.pattern().name();
+          Optional<? extends KafkaRole> role =
+              topic.equals(topics.jobEvents())
+                  ? Optional.of(KafkaRole.SHARED_PRODUCER)
+                  : KafkaRole.AccountProducer.reading(topics, topic);
+          role.ifPresent(found -> users.accept(new KafkaUser(found, KafkaAcls.userOf(acl))));
+        })
+        .toList();
+  }
+
+  /** Returns the ACLs of these producers, except those that their users need as other producers. */
+  List<AclBinding> ofProducers(Collection<KafkaRole.AccountProducer> roles) {
+    Set<AclBinding> leaving = new HashSet<>();
+    Set<AclBinding> staying = new HashSet<>();
+    for (KafkaUser user : producers()) {
+      (roles.contains(user.role()) ? leaving : staying)
+          .addAll(KafkaAcls.of(topics, List.of(), user));
+    }
+    // An operator may have limited an ACL to one host.
+    return own()
+        .filter(acl -> {
+          AclBinding forAnyHost = KafkaAcls.forAnyHost(acl);
+          return leaving.contains(forAnyHost) && !staying.contains(forAnyHost);
+        })
         .toList();
   }
 }

@@ -93,6 +93,14 @@ final class KafkaAcls {
     return acl.entry().principal().replaceFirst("^" + USER_TYPE, "");
   }
 
+  static AclBinding forAnyHost(AclBinding acl) {
+    AccessControlEntry entry = acl.entry();
+    return new AclBinding(
+        acl.pattern(),
+        new AccessControlEntry(
+            entry.principal(), ANY_HOST, entry.operation(), entry.permissionType()));
+  }
+
   /** Describes the right that an ACL gives, such as {@code READ TOPIC sealift.directives}. */
   static String describeRight(AclBinding acl) {
     return "%s %s %s%s"

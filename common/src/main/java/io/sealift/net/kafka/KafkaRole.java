@@ -60,6 +60,20 @@ public sealed interface KafkaRole {
       return Principals.PRODUCER + ":" + account + accessKeyId.map(id -> "." + id).orElse("");
     }
 
+    /** Returns the producer that reads its events from this topic, if it is such a topic. */
+    static Optional<AccountProducer> reading(Topics topics, String topic) {
+      String prefix = topics.accountEventsPrefix();
+      try {
+        return topic.startsWith(prefix)
+            ? Optional.of(
+                (AccountProducer)
+                    parse(Principals.PRODUCER + ":" + topic.substring(prefix.length())))
+            : Optional.empty();
+      } catch (IllegalArgumentException _) {
+        return Optional.empty();
+      }
+    }
+
     /** Returns the topic from which the producer reads its events. */
     public String eventTopic(Topics topics) {
       return accessKeyId

@@ -4,6 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.sealift.model.WriteFailureCause;
 import io.sealift.runtime.file.AtomicFile;
+import io.sealift.runtime.file.DiskReserve;
+import java.io.File;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -115,12 +117,20 @@ final class AuditFile implements AuditDestination {
    * Rotates the log: renames FILE to FILE.1, FILE.1 to FILE.2 and so on, up to the first unused
    * number. If this fails, the current file keeps growing. A failed rotation leaves a number
    * unused, and the next one stops at that number. So repeated failures do not delete one old file
-   * each.
+   * each. Once half of the disk's reserve is used, the oldest file is replaced, so that the log
+   * stops growing.
    */
   private void rotate() {
     int lastNumber = 1;
     while (lastNumber < maxRotatedFiles && Files.exists(rotatedFile(file, lastNumber))) {
       lastNumber++;
+    }
+    // A full store stops at the disk's reserve. Kafka and the system need the rest of it.
+    File directory = file.resolveSibling("").toFile();
+    if (lastNumber > 1
+        && !Files.exists(rotatedFile(file, lastNumber))
+        && directory.getUsableSpace() < DiskReserve.defaultFor(directory.getTotalSpace()) / 2) {
+      lastNumber--;
     }
     try {
       for (int number = lastNumber; number > 0; number--) {

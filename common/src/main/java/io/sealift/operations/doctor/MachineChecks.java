@@ -77,8 +77,11 @@ public final class MachineChecks {
             "disk", shortage.get(), "delete old images or other files, or enlarge the disk")
         : CheckResult.ok(
             "disk",
-            "%s is writable, and %s are free"
-                .formatted(directory, ByteSize.formatRounded(diskReserve.allFreeBytes())));
+            "%s is writable, and %s are free%s"
+                .formatted(
+                    directory,
+                    ByteSize.formatRounded(diskReserve.freeBytes()),
+                    reserveBytes == 0 ? "" : " beyond its reserve"));
   }
 
   private static CheckResult unwritable(Path directory, String reason) {

@@ -9,7 +9,12 @@ import java.util.Optional;
  * can continue to work. Thread-safe.
  */
 public final class DiskReserve {
+  /** In place of a number of bytes: the reserve is {@link #defaultFor} the disk's current size. */
+  public static final long BY_DISK_SIZE = -1;
+
   private static final long MEBIBYTE = 1 << 20;
+  private static final int DEFAULT_DIVISOR = 10;
+  private static final long MAX_DEFAULT_BYTES = 10L << 30;
 
   private final Path directory;
   private final long reserveBytes;
@@ -17,13 +22,18 @@ public final class DiskReserve {
   /**
    * Creates a reserve on the disk of this directory.
    *
-   * @param reserveBytes how much must stay free
+   * @param reserveBytes how much must stay free, or {@link #BY_DISK_SIZE}
    * @throws IOException if the disk's free space cannot be determined
    */
   public DiskReserve(Path directory, long reserveBytes) throws IOException {
     this.directory = directory;
     this.reserveBytes = reserveBytes;
     var _ = usableBytes();
+  }
+
+  /** Returns the default reserve of a disk of this size: a tenth, and at most 10 GiB. */
+  public static long defaultFor(long totalBytes) {
+    return Math.min(MAX_DEFAULT_BYTES, totalBytes / DEFAULT_DIVISOR);
   }
 
   /**
@@ -40,11 +50,11 @@ public final class DiskReserve {
 
   /** Number of bytes that may still be written. 0 if only the reserve is left. */
   public long freeBytes() throws IOException {
-    return Math.max(0, usableBytes() - reserveBytes);
+    return Math.max(0, usableBytes() - reserveBytes());
   }
 
   public long reserveBytes() {
-    return reserveBytes;
+    return reserveBytes == BY_DISK_SIZE ? defaultFor(totalBytes()) : reserveBytes;
   }
 
   public long totalBytes() {
@@ -62,11 +72,11 @@ public final class DiskReserve {
   public Optional<String> shortage() {
     try {
       long free = usableBytes();
-      return free > reserveBytes
+      return free > reserveBytes()
           ? Optional.empty()
           : Optional.of(
               "no space left on the disk of %s: %d MiB are free, and %d MiB must stay free"
-                  .formatted(directory, free / MEBIBYTE, reserveBytes / MEBIBYTE));
+                  .formatted(directory, free / MEBIBYTE, reserveBytes() / MEBIBYTE));
     } catch (IOException e) {
       return Optional.of(String.valueOf(e.getMessage()));
     }

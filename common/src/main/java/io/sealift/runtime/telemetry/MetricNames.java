@@ -134,7 +134,9 @@ public final class MetricNames {
   @MetricDescription(
       kind = GAUGE,
       unit = "bytes",
-      meaning = "Free space in the region's store; 1 PiB for a bucket, which means no limit.")
+      meaning =
+          "Free space in the region's store, without its reserve; 1 PiB for a bucket, which means"
+              + " no limit.")
   public static final String STORE_FREE = "sealift.store.free";
 
   @MetricDescription(

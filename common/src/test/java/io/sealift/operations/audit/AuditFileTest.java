@@ -43,6 +43,31 @@ class AuditFileTest {
   }
 
   @Test
+  void theLogStopsGrowingWhenHalfOfTheDisksReserveIsUsed(@TempDir Path disk) throws Exception {
+    assumeMachine(
+        exitCode("mount", "-t", "tmpfs", "-o", "size=4m", "none", disk.toString()) == 0,
+        "needs the right to mount");
+    try (AuditFile audit = AuditFile.open(disk.resolve("audit"), 1, 16)) {
+      audit.append("1");
+      audit.append("2");
+      Files.write(
+          disk.resolve("filler"), new byte[(int) disk.toFile().getUsableSpace() - (100 << 10)]);
+
+      audit.append("3");
+      audit.append("4");
+
+      assertThat(disk.toFile().list()).containsExactlyInAnyOrder("audit", "audit.1", "filler");
+      assertThat(disk.resolve("audit.1")).hasContent("3");
+    } finally {
+      assertThat(exitCode("umount", disk.toString())).isZero();
+    }
+  }
+
+  private static int exitCode(String... command) throws IOException, InterruptedException {
+    return new ProcessBuilder(command).start().waitFor();
+  }
+
+  @Test
   void aLineThatAKilledWriterLeftHalfSpoilsNoOther() throws IOException {
     try (AuditFile audit = AuditFile.open(file, LARGE, 3)) {
       audit.append("whole");

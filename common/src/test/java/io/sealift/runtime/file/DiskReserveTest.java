@@ -40,4 +40,13 @@ class DiskReserveTest {
         .isInstanceOf(IOException.class)
         .hasMessageContaining("no space left on the disk of " + directory);
   }
+
+  @Test
+  void theDefaultIsATenthOfTheDiskAndAtMostTenGibibytes() throws IOException {
+    assertThat(DiskReserve.defaultFor(20L << 30)).isEqualTo(2L << 30);
+    assertThat(DiskReserve.defaultFor(4L << 40)).isEqualTo(10L << 30);
+    assertThat(new DiskReserve(directory, DiskReserve.BY_DISK_SIZE).reserveBytes())
+        .isEqualTo(DiskReserve.defaultFor(directory.toFile().getTotalSpace()));
+    assertThat(new DiskReserve(directory, 0).reserveBytes()).isZero();
+  }
 }

@@ -1,8 +1,11 @@
 package io.sealift.coordinator.access;
 
 import io.sealift.coordinator.state.Region;
+import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.net.kafka.AccountKafkaAccess;
 import io.sealift.net.kafka.KafkaRole;
+import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
@@ -49,4 +52,10 @@ public interface KafkaAccessProvisioner {
    * coordinator manages Kafka's users itself.
    */
   Optional<String> grantCommand(KafkaRole role);
+
+  /**
+   * Returns the sites and producers that are locked out, but still have rights on Kafka. It does
+   * not wait for Kafka. Empty if the coordinator manages the ACLs itself.
+   */
+  List<LeftoverRights> leftoverRights(ClusterState state, Instant now);
 }

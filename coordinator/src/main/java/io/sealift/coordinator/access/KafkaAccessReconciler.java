@@ -12,7 +12,6 @@ import io.sealift.net.kafka.KafkaAdministration;
 import io.sealift.net.kafka.KafkaRole;
 import io.sealift.net.kafka.Principals;
 import io.sealift.net.kafka.TopicMismatchException;
-import io.sealift.net.kafka.Topics;
 import io.sealift.protocol.api.RefusedException;
 import io.sealift.runtime.schedule.RoleRuntime;
 import io.sealift.runtime.schedule.Worker;
@@ -56,6 +55,7 @@ public final class KafkaAccessReconciler implements KafkaAccessProvisioner, Auto
   private final KafkaClients clients;
   private final Optional<KafkaAdministration> admin;
   private final ProducerAclReconciler producers;
+  private final LeftoverRightsFinder leftovers;
   private final short replicationFactor;
   private final ClusterStateReplica replica;
   private final RegionRemovalMarkers removalMarkers;
@@ -87,6 +87,7 @@ public final class KafkaAccessReconciler implements KafkaAccessProvisioner, Auto
     this.worker = runtime.worker("kafka-access");
     this.admin = admin;
     this.producers = new ProducerAclReconciler(clients, admin, replicationFactor);
+    this.leftovers = new LeftoverRightsFinder(clients);
     this.replicationFactor = replicationFactor;
     this.replica = replica;
     this.removalMarkers = removalMarkers;
@@ -148,6 +149,22 @@ public final class KafkaAccessReconciler implements KafkaAccessProvisioner, Auto
     } catch (IOException e) {
       LOGGER.atWarn().addKeyValue("reason", e.getMessage()).log("access rules not updated");
     }
+    try {
+      if (isManagedByOperator() && replica.incomplete().isEmpty()) {
+        leftovers.refresh(replica, runtime.instant());
+      }
+    } catch (IOException e) {
+      LOGGER.atWarn().addKeyValue("reason", e.getMessage()).log("access rules not checked");
+    }
+  }
+
+  private boolean isManagedByOperator() {
+    return admin.isEmpty() && (clients.settings().hasTls() || clients.settings().usesSasl());
+  }
+
+  @Override
+  public List<LeftoverRights> leftoverRights(ClusterState state, Instant now) {
+    return leftovers.find(state, now);
   }
 
   private void reconcile() throws IOException, InterruptedException {
@@ -259,10 +276,7 @@ public final class KafkaAccessReconciler implements KafkaAccessProvisioner, Auto
   }
 
   private String initKafkaCommand() {
-    String prefixOption =
-        clients.topics().equals(Topics.DEFAULT) ? "" : " --prefix " + clients.topics();
-    return "sealift init kafka --bootstrap-servers %s --admin-config FILE%s"
-        .formatted(clients.settings().bootstrapServers(), prefixOption);
+    return "sealift init kafka " + leftovers.connectionOptions().collect(Collectors.joining(" "));
   }
 
   @Override
@@ -280,7 +294,7 @@ public final class KafkaAccessReconciler implements KafkaAccessProvisioner, Auto
     return runAsync(() -> {
       reconcile();
       if (admin.isEmpty()) {
-        return clients.settings().hasTls() || clients.settings().usesSasl()
+        return isManagedByOperator()
             ? Optional.of("%s --remove %s".formatted(initKafkaCommand(), region.region()))
             : Optional.empty();
       }

@@ -74,6 +74,7 @@ public record RestApi(
             services.certificates(),
             services.backups(),
             services.health(),
+            services.kafkaAccess(),
             services.dataDirectory());
     var regions = new RegionReader(services.agents(), services.progress());
     var problems =

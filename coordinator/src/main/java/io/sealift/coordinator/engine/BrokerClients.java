@@ -3,12 +3,14 @@ package io.sealift.coordinator.engine;
 import io.sealift.model.RegionId;
 import io.sealift.net.kafka.AccountKafkaAccess;
 import io.sealift.net.kafka.AdminFutures;
+import io.sealift.net.kafka.GrantedRoles;
 import io.sealift.net.kafka.KafkaSettings;
 import io.sealift.net.kafka.StandaloneConsumer;
 import io.sealift.net.kafka.TopicProvisioner;
 import io.sealift.runtime.schedule.Backoff;
 import io.sealift.runtime.schedule.RetryLoop;
 import io.sealift.runtime.schedule.SystemRuntime;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -74,5 +76,11 @@ public record BrokerClients(KafkaSettings settings) implements KafkaClients {
     } catch (GroupIdNotFoundException e) {
       return true;
     }
+  }
+
+  @Override
+  public GrantedRoles grantedRoles(Collection<RegionId> regions)
+      throws IOException, InterruptedException {
+    return GrantedRoles.read(settings, regions);
   }
 }

@@ -2,8 +2,10 @@ package io.sealift.coordinator.engine;
 
 import io.sealift.model.RegionId;
 import io.sealift.net.kafka.AccountKafkaAccess;
+import io.sealift.net.kafka.GrantedRoles;
 import io.sealift.net.kafka.KafkaSettings;
 import io.sealift.net.kafka.Topics;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Map;
@@ -34,6 +36,9 @@ public interface KafkaClients {
 
   /** Creates the missing topics of these producers. */
   void createEventTopics(AccountKafkaAccess access, short replicas) throws InterruptedException;
+
+  /** Returns the producers that have rights, and those of these regions that have. */
+  GrantedRoles grantedRoles(Collection<RegionId> regions) throws IOException, InterruptedException;
 
   /** Waits until the consumer group has no members. Returns false after the timeout. */
   boolean awaitEmptyGroup(String group, Duration timeout) throws InterruptedException;

@@ -52,11 +52,11 @@ final class CapacityChecks {
   void measure(ImageVersions versions, Instant now) {
     rules.remove(versions.id());
     Optional<VersionGrowth> growth = VersionGrowth.of(versions, versions.rule().orElseThrow());
-    if (growth.isPresent() && growth.get().versions() > BASELINE_VERSIONS) {
+    if (growth.isPresent()) {
       long recentVersions =
           versions
               .newestFirst()
-              .limit(growth.get().versions() - BASELINE_VERSIONS)
+              .limit(Math.max(0, growth.get().versions() - BASELINE_VERSIONS))
               .takeWhile(
                   version -> versions.createdAt(version.id()).plus(FORECAST_PERIOD).isAfter(now))
               .filter(versions::isFinished)
@@ -65,6 +65,15 @@ final class CapacityChecks {
           versions.id(),
           new GrowingRule(growth.get(), recentVersions * growth.get().storedBytes()));
     }
+  }
+
+  /** Returns the rule with the largest versions, of those that keep all versions in the region. */
+  Optional<VersionGrowth> largestIn(ClusterState state, RegionId region) {
+    return rules.values().stream()
+        .map(GrowingRule::growth)
+        .filter(growth ->
+            growth.regions().contains(region) && state.names().withRules().contains(growth.name()))
+        .max(Comparator.comparingLong(VersionGrowth::storedBytes));
   }
 
   /**
@@ -80,7 +89,9 @@ final class CapacityChecks {
     rules.keySet().retainAll(state.names().withRules());
     checkStores(regions).ifPresent(findings::add);
     Optional<GrowingRule> largest =
-        rules.values().stream().max(Comparator.comparingLong(GrowingRule::images));
+        rules.values().stream()
+            .filter(rule -> rule.growth().versions() > BASELINE_VERSIONS)
+            .max(Comparator.comparingLong(GrowingRule::images));
     long limit = ViewMessage.BackupPiece.MAX_BACKUP_BYTES;
     if (backupBytes > limit / 2) {
       String detail =

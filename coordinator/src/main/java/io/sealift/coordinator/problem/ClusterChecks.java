@@ -1,5 +1,6 @@
 package io.sealift.coordinator.problem;
 
+import io.sealift.coordinator.access.LeftoverRights;
 import io.sealift.coordinator.certificate.CertificateInUse;
 import io.sealift.coordinator.certificate.CertificateInUse.Holder;
 import io.sealift.coordinator.certificate.ClusterCertificates;
@@ -17,6 +18,7 @@ import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.AccountId;
 import io.sealift.model.RegionId;
 import io.sealift.model.ShortList;
+import io.sealift.net.kafka.KafkaRole;
 import io.sealift.protocol.api.CertificateJson;
 import io.sealift.protocol.api.Remedy;
 import io.sealift.security.tls.CertificateExpiry;
@@ -219,6 +221,24 @@ final class ClusterChecks {
     return SuspendedRight.SuspendedRegion.isSet(state, region)
         ? RootCauseAnalysis.any(ProblemCode.RIGHTS_SUSPENDED)
         : RootCauseAnalysis.NONE;
+  }
+
+  static ProblemFinding leftover(LeftoverRights rights) {
+    boolean isDormant = rights.firstStep().isPresent();
+    String holder =
+        rights.role() instanceof KafkaRole.Agent(RegionId region)
+            ? "The %s site %s".formatted(isDormant ? "suspended" : "removed", region)
+            : "A producer without a valid key";
+    String detail =
+        "The Kafka user of %s can read its topics until the ACLs are deleted, which the coordinator may not do."
+            .formatted(rights.role().name());
+    return new ProblemFinding(
+            ProblemCode.KAFKA_RIGHTS_REMAIN, rights.role().name(), holder + " has rights on Kafka")
+        .detail(
+            isDormant
+                ? rights.command().appendTo(detail + " Enable it again, or take two steps")
+                : detail)
+        .remedy(rights.firstStep().orElse(rights.command()));
   }
 
   static void checkWebhooks(ClusterState state, List<ProblemFinding> findings) {

@@ -1,5 +1,6 @@
 package io.sealift.coordinator.problem;
 
+import io.sealift.coordinator.access.KafkaAccessProvisioner;
 import io.sealift.coordinator.account.CallerIdentity;
 import io.sealift.coordinator.account.CoordinatorDataDirectory;
 import io.sealift.coordinator.backup.ClusterBackupService;
@@ -55,6 +56,7 @@ public final class ProblemMonitor implements AutoCloseable {
       ClusterCertificates certificates,
       ClusterBackupService backups,
       CoordinatorHealth health,
+      KafkaAccessProvisioner kafkaAccess,
       CoordinatorDataDirectory dataDirectory) {}
 
   public ProblemMonitor(
@@ -122,11 +124,24 @@ public final class ProblemMonitor implements AutoCloseable {
       regions.agents().contacts().update(state, now);
       ClusterChecks.checkHeadOfficeLink(state, regions.agents(), now, findings);
       List<RegionJson> regionJsons = regions.regionsWithoutTargets(state, now);
+      var ruleChecks = new ReplicationRuleChecks(state, regions.agents(), policy, now);
+      var ruleFindings =
+          ruleScanner.next(
+              state,
+              (versions, retained) -> {
+                capacity.measure(versions, now);
+                return ruleChecks.check(versions, retained);
+              });
       regionJsons.forEach(region ->
-          new RegionChecks(state, region, local.backups().isLocal(region.region()), findings)
+          new RegionChecks(
+                  state,
+                  region,
+                  local.backups().isLocal(region.region()),
+                  capacity.largestIn(state, region.region()),
+                  findings)
               .run(regions.agents(), now));
       ClusterChecks.checkLinks(state, regions, now, findings);
-      var ruleChecks = new ReplicationRuleChecks(state, regions.agents(), policy, now);
+
       ImageChecks images =
           new ImageChecks(
               state,
@@ -136,20 +151,17 @@ public final class ProblemMonitor implements AutoCloseable {
       regionJsons.forEach(region -> images.checkRegion(region, findings));
       images.checkFaultySources(findings);
       new KeyDeletionChecks(state).check(findings);
-      ruleScanner
-          .next(
-              state,
-              (versions, retained) -> {
-                capacity.measure(versions, now);
-                return ruleChecks.check(versions, retained);
-              })
-          .forEach(findings::addAll);
+      ruleFindings.forEach(findings::addAll);
       new UnreleasedNameChecks(state).check(findings);
       capacity.check(state, regionJsons, local.backups().bytesForRemoteSites(), findings);
       hosts.check(state, findings);
       ReleaseSkewChecks.check(state, regionJsons, regions.agents(now), findings);
       ClusterChecks.checkClocks(state, regions.agents(), now, monotonicClock.instant(), findings);
       ClusterChecks.checkRestore(state, findings);
+      local
+          .kafkaAccess()
+          .leftoverRights(state, now)
+          .forEach(rights -> findings.add(ClusterChecks.leftover(rights)));
 
       ClusterChecks.checkWebhooks(state, findings);
     });

@@ -4,6 +4,7 @@ import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.progress.SiteContacts;
 import io.sealift.coordinator.progress.ViewSyncTracker;
 import io.sealift.coordinator.query.RegionJsonMapper;
+import io.sealift.coordinator.query.VersionGrowth;
 import io.sealift.coordinator.state.KeyRingRecord;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.RegionStore;
@@ -21,6 +22,7 @@ import io.sealift.protocol.message.KeyProtection;
 import io.sealift.protocol.message.StoreStatus;
 import io.sealift.protocol.message.UntrustedText;
 import io.sealift.protocol.message.WriteProblem;
+import io.sealift.runtime.config.ByteSize;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
@@ -32,9 +34,15 @@ import java.util.stream.Stream;
 /**
  * Finds the problems of a region's agents, store and keys. They are visible to every caller that
  * may use the region.
+ *
+ * @param largestRule the rule with the largest versions, of those that keep all in this region
  */
 record RegionChecks(
-    ClusterState state, RegionJson region, boolean isAtHeadOffice, List<ProblemFinding> findings) {
+    ClusterState state,
+    RegionJson region,
+    boolean isAtHeadOffice,
+    Optional<VersionGrowth> largestRule,
+    List<ProblemFinding> findings) {
   /** A store is nearly full below this free fraction. */
   private static final double NEARLY_FULL_FRACTION = 0.1;
 
@@ -258,11 +266,31 @@ record RegionChecks(
                   "--region",
                   region.region()));
     }
-    if (region.storeFreeBytes() < region.storeTotalBytes() * NEARLY_FULL_FRACTION) {
-      add(ProblemCode.STORE_NEARLY_FULL, "The store of %s is almost full")
+    checkSpace(writeProblem);
+  }
+
+  /** Warns before a copy is refused. The free space that agents report excludes their reserve. */
+  private void checkSpace(Optional<WriteProblem> writeProblem) {
+    long free = region.storeFreeBytes();
+    long total = region.storeTotalBytes();
+    // No deletion makes room for a version that is larger than the disk.
+    long nextVersionBytes =
+        largestRule.map(VersionGrowth::storedBytes).filter(bytes -> bytes <= total).orElse(0L);
+    if (free < total * NEARLY_FULL_FRACTION || free < nextVersionBytes) {
+      ProblemFinding finding = add(ProblemCode.STORE_NEARLY_FULL, "The store of %s is almost full");
+      largestRule.ifPresent(rule ->
+          finding.forAdministrators(
+              "The rule of %s in account %s keeps all versions, and the newest takes %s."
+                  .formatted(
+                      rule.name().name(),
+                      rule.name().account(),
+                      ByteSize.formatRounded(rule.storedBytes()))));
+      finding
           .detail(
-              ("%d %% is free. Delete old images or add" + " space.")
-                  .formatted(100 * region.storeFreeBytes() / region.storeTotalBytes()))
+              "Only %s is left for images, and larger copies are refused. Keep fewer versions with --keep, delete images, or add space."
+                  .formatted(ByteSize.formatRounded(free)))
+          .remedy(
+              Remedy.of("to delete all but the newest N", "image replicate", "NAME", "--keep", "N"))
           .causedBy(
               writeProblem
                   .filter(problem -> problem.target() == WriteProblem.Target.STORE)

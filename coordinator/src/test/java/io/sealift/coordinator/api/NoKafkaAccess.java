@@ -1,9 +1,13 @@
 package io.sealift.coordinator.api;
 
 import io.sealift.coordinator.access.KafkaAccessProvisioner;
+import io.sealift.coordinator.access.LeftoverRights;
 import io.sealift.coordinator.state.Region;
+import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.net.kafka.AccountKafkaAccess;
 import io.sealift.net.kafka.KafkaRole;
+import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -41,5 +45,10 @@ final class NoKafkaAccess implements KafkaAccessProvisioner {
   @Override
   public Optional<String> grantCommand(KafkaRole role) {
     return Optional.empty();
+  }
+
+  @Override
+  public List<LeftoverRights> leftoverRights(ClusterState state, Instant now) {
+    return List.of();
   }
 }

@@ -57,9 +57,13 @@ final class CapacityWarningsTest extends ProblemsFixture {
   }
 
   private void free(long bytes) {
+    free(bytes, 2000);
+  }
+
+  private void free(long bytes, long total) {
     for (RegionId region : List.of(EAST, WEST)) {
       api.agents.recordRegistration(
-          TestAgents.agent("a-" + region, region, 1, 1, new TestAgents.Store(bytes, 2000), NOW),
+          TestAgents.agent("a-" + region, region, 1, 1, new TestAgents.Store(bytes, total), NOW),
           NOW);
     }
   }
@@ -104,6 +108,23 @@ final class CapacityWarningsTest extends ProblemsFixture {
     versionsCreatedAt(NOW.minus(Duration.ofDays(31)));
 
     assertThat(listed(ADMIN_KEY)).isEmpty();
+  }
+
+  @Test
+  void aStoreIsAlmostFullBeforeItRefusesTheNextVersionAndTheProblemNamesKeep() throws Exception {
+    versionsCreatedAt(NOW.minus(Duration.ofDays(31)));
+    free(100, 500);
+    assertThat(listed(ADMIN_KEY)).isEmpty();
+
+    free(99, 500);
+
+    assertThat(listed(BOB_KEY))
+        .containsExactlyInAnyOrder("STORE_NEARLY_FULL east", "STORE_NEARLY_FULL west");
+    assertThat(problem(ADMIN_KEY, ProblemCode.STORE_NEARLY_FULL).toString())
+        .contains("--keep", "web in account alice");
+    assertThat(problem(BOB_KEY, ProblemCode.STORE_NEARLY_FULL).toString())
+        .contains("--keep")
+        .doesNotContain("alice");
   }
 
   @Test

@@ -9,6 +9,7 @@ import io.sealift.protocol.api.RegionJson;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 /** Computes the problems that a site or a host can influence. One failure would hide all. */
@@ -22,7 +23,7 @@ public final class FuzzedProblems {
         new ImageChecks(state, (source, target) -> false, (versions, lost) -> false);
     List<RegionJson> all = regions.regionsWithoutTargets(state, now);
     for (RegionJson region : all) {
-      new RegionChecks(state, region, false, found).run(regions.agents(), now);
+      new RegionChecks(state, region, false, Optional.empty(), found).run(regions.agents(), now);
       images.checkRegion(region, found);
     }
     images.checkFaultySources(found);

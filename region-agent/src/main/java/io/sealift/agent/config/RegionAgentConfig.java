@@ -124,11 +124,11 @@ public final class RegionAgentConfig {
           "Number of attempts that run at the same time. 0 means one for each processor, from 2 to"
               + " 16. An agent with a small heap runs fewer.");
   private static final ConfigKey<ByteSize> STORE_RESERVE =
-      ConfigKey.withDefault(
+      ConfigKey.optional(
           "agent.store-reserve",
           ConfigType.size(ByteSize.parse("0B"), ByteSize.parse("1TiB")),
-          new ByteSize(RegionAgentSettings.Limits.DEFAULT_STORE_RESERVE).toString(),
-          "Free space that copies and imports leave on the store's disk.");
+          "Free space that copies and imports leave on the store's disk. Default: a tenth of the"
+              + " disk, and at most 10GiB.");
   private static final List<ConfigKey<?>> OWN_KEYS =
       List.of(
           ID,
@@ -232,7 +232,10 @@ public final class RegionAgentConfig {
             values.get(MANAGEMENT_PORT),
             values.find(ADVERTISED_BLOCK_PORT),
             values.find(ADVERTISED_CONTROL_PORT)),
-        defaults.withSlots(slots).withStoreReserve(values.get(STORE_RESERVE).bytes()),
+        defaults
+            .withSlots(slots)
+            .withStoreReserve(
+                values.find(STORE_RESERVE).map(ByteSize::bytes).orElse(defaults.storeReserve())),
         new RegionAgentSettings.Management(
             values.get(MANAGEMENT_BIND_HOST), MANAGEMENT_TLS.read(values)),
         AuditSettings.of(values),

@@ -14,6 +14,7 @@ import io.sealift.model.RegionId;
 import io.sealift.net.kafka.KafkaSettings;
 import io.sealift.net.tunnel.TunnelClient;
 import io.sealift.operations.audit.AuditSettings;
+import io.sealift.runtime.file.DiskReserve;
 import io.sealift.security.tls.CertificateFiles;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.nio.file.Path;
@@ -116,7 +117,8 @@ public record RegionAgentSettings(
    *     before it is deleted
    * @param stopGrace how long running attempts and transfers may continue after the agent is asked
    *     to stop
-   * @param storeReserve bytes that copies leave free on the store's disk
+   * @param storeReserve bytes that copies leave free on the store's disk, or {@link
+   *     DiskReserve#BY_DISK_SIZE}
    * @param stallTimeout how long an attempt may hang before it is given up; whole seconds
    * @param restAfter how long the agent must be idle before it reduces its Kafka traffic; only
    *     tests change it
@@ -131,15 +133,13 @@ public record RegionAgentSettings(
       Duration stallTimeout,
       Duration restAfter)
       implements RegionAgentSettingsLimitsBuilder.With {
-    /** Bytes to leave free by default, because Kafka or other programs may use the store's disk. */
-    public static final long DEFAULT_STORE_RESERVE = 256 << 20;
 
     private static final int MAX_SLOTS = 64;
     private static final int MAX_DEFAULT_SLOTS = 16;
 
     /**
      * One slot per processor (2 to 16), a sweep every 20 seconds, stray files deleted after 10
-     * minutes, 20 seconds to stop, 256 MiB left free, 2 minutes for an attempt that hangs.
+     * minutes, 20 seconds to stop, a reserve by disk size, 2 minutes for an attempt that hangs.
      */
     public static final Limits DEFAULT =
         new Limits(
@@ -147,7 +147,7 @@ public record RegionAgentSettings(
             Duration.ofSeconds(20),
             Duration.ofMinutes(10),
             Duration.ofSeconds(20),
-            DEFAULT_STORE_RESERVE,
+            DiskReserve.BY_DISK_SIZE,
             Duration.ofMinutes(2),
             IdleState.REST_AFTER);
 

@@ -68,7 +68,7 @@ public record PrepareTargetHandler(
     if (freeBytes < requiredBytes) {
       throw new FailureException(
           FailureCode.NO_SPACE,
-          "region %s has %d MiB free, the copy needs up to %d MiB"
+          "region %s has %d MiB free, the copy needs up to %d MiB; agent.store-reserve does not count as free, so delete versions or lower a rule's --keep"
               .formatted(region, freeBytes / MEBIBYTE, Math.ceilDiv(requiredBytes, MEBIBYTE)));
     }
   }

@@ -4,6 +4,7 @@ import io.sealift.coordinator.CoordinatorSettings;
 import io.sealift.coordinator.engine.KafkaClients;
 import io.sealift.model.RegionId;
 import io.sealift.net.kafka.AccountKafkaAccess;
+import io.sealift.net.kafka.GrantedRoles;
 import io.sealift.net.kafka.KafkaSettings;
 import io.sealift.system.simulation.runtime.MemoryBroker;
 import io.sealift.system.simulation.runtime.SimulatedProcess;
@@ -61,6 +62,12 @@ final class MemoryKafka {
       @Override
       public KafkaSettings settings() {
         return KafkaSettings.of("localhost:9092");
+      }
+
+      @Override
+      public GrantedRoles grantedRoles(Collection<RegionId> regions) {
+        throw new UnsupportedOperationException(
+            "the simulated coordinator manages the ACLs itself");
       }
 
       @Override

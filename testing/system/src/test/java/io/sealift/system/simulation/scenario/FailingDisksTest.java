@@ -43,7 +43,8 @@ class FailingDisksTest extends CopyScenario {
     south.disk().setFull(true);
     assertOnlyTheSouthLacksSpace(midway);
 
-    south.disk().setFreeBytes(south.settings().limits().storeReserve() + BLOCK);
+    // The disk has 100 GiB, and a tenth of it stays free by default.
+    south.disk().setFreeBytes((10L << 30) + BLOCK);
     assertOnlyTheSouthLacksSpace(
         submit(request(importImage(north, "db", randomDisk(2 * BLOCK)), south, west)));
     await(
