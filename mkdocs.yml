@@ -74,8 +74,6 @@ nav:
       - docs/reference/rest-api.md
       - docs/reference/rest-operations.md
       - docs/reference/access.md
-      - docs/reference/s3.md
-      - docs/reference/scrub.md
       - docs/reference/deployment.md
       - docs/reference/image-server.md
   - Development:
@@ -91,6 +89,7 @@ nav:
       - docs/dev/threat-model.md
       - docs/dev/formats.md
       - docs/dev/transfer.md
+      - docs/dev/storage.md
       - docs/dev/agent-http.md
       - docs/dev/container-images.md
       - docs/dev/restore.md

@@ -177,7 +177,7 @@ public final class StoreAndKeySettings {
       if (expectedStoreId.isPresent()
           && !expectedStoreId.equals(after.identity().map(StoreIdentity::storeId))) {
         throw new IOException(
-            "the region's store is in %s, not in %s: move it first, as docs/reference/s3.md describes"
+            "the region's store is in %s, not in %s: move it first, as docs/guides/s3.md describes"
                 .formatted(oldLocation, after));
       }
     } catch (StoreException e) {

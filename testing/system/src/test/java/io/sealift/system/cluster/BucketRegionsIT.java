@@ -232,7 +232,7 @@ class BucketRegionsIT {
         .with("RCLONE_S3_ENDPOINT", seaweed.endpoint().toString())
         .run(
             PageCommands.find(
-                "reference/s3.md",
+                "guides/s3.md",
                 "rclone copy",
                 "/var/lib/sealift/store",
                 from,

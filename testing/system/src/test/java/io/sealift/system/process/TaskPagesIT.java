@@ -151,13 +151,13 @@ class TaskPagesIT {
     terminal.here("image", "copy", "web", "--to", "south", "--wait");
     String snapshot =
         terminal.here("image", "show", "web", "--region", "south").findPath("snapshotId").asText();
-    administrator.run(commands("reference/scrub.md", "Scrub"));
+    administrator.run(commands("guides/s3.md", "Scrub"));
     // Only a lost image waits for the command. Others repair themselves.
     Directories.delete(
         cluster.directory().resolve("regions/south/store/snapshots").resolve(snapshot));
     terminal.here("rebuild", "--region", "south");
 
-    administrator.run(commands("reference/scrub.md", "Repair"));
+    administrator.run(commands("guides/s3.md", "Repair"));
 
     terminal.assertExportIsSame("web", "south", administrator.directory().resolve("own.raw"));
   }
