@@ -70,7 +70,6 @@ nav:
       - docs/reference/metrics.md
       - docs/reference/mixed-releases.md
       - docs/reference/operations.md
-      - docs/reference/problems.md
       - docs/reference/rest-api.md
       - docs/reference/rest-operations.md
       - docs/reference/access.md

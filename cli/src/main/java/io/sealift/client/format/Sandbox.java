@@ -16,9 +16,9 @@ import java.util.stream.Stream;
 
 /**
  * A sandbox for one run of a program that reads an untrusted file, so that a defect in the program
- * does no damage (decision 0005). It uses bubblewrap, or else {@link LandlockLauncher}. The program
- * has no environment, and limits on memory and file size. In the sandbox, it also has no terminal,
- * network or other files, and it cannot change its input. Confined to one thread.
+ * does no damage (docs/dev/design/images.md). It uses bubblewrap, or else {@link LandlockLauncher}.
+ * The program has no environment, and limits on memory and file size. In the sandbox, it also has
+ * no terminal, network or other files, and it cannot change its input. Confined to one thread.
  */
 final class Sandbox implements AutoCloseable {
   /** The output path as the sandboxed program sees it. */

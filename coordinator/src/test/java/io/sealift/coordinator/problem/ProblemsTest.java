@@ -113,7 +113,7 @@ final class ProblemsTest extends ProblemsFixture {
 
   @Test
   void theReferenceExplainsEveryCode() throws Exception {
-    String page = Files.readString(Path.of("../docs/reference/problems.md"));
+    String page = Files.readString(Path.of("../docs/reference/alerts.md"));
 
     assertThat(ProblemCode.values())
         .allSatisfy(code -> assertThat(page).contains("| `%s` |".formatted(code)));
