@@ -113,6 +113,7 @@ class ArchitectureTest {
             "AccessKeyRecords.versions", // One account's versions, when its key is changed.
             // Accounts, until it finds an administrator.
             "AccountCommandValidator.hasAdministratorAfter",
+            "ConsequenceDecider.prepare", // Absent regions, when a rule or a region is changed.
             "EngineClock.resume", // Tasks, once at a takeover.
             "HostSilenceDetector.check", // The hosts' reports, once a minute.
             "JoinedMachineAccessKeys.accounts", // Accounts, when a region is replaced or removed.
