@@ -72,7 +72,6 @@ nav:
       - docs/reference/operations.md
       - docs/reference/rest-api.md
       - docs/reference/rest-operations.md
-      - docs/reference/access.md
       - docs/reference/deployment.md
       - docs/reference/image-server.md
   - Development:
@@ -94,6 +93,7 @@ nav:
       - docs/dev/restore.md
       - docs/dev/templates.md
       - docs/dev/imports.md
+      - docs/dev/access.md
       - Reasons for the design:
           - docs/dev/design/cluster.md
           - docs/dev/design/transfer.md

@@ -5,8 +5,10 @@ import io.sealift.net.dial.PathFaultDetector;
 import io.sealift.net.dial.PortKind;
 import io.sealift.net.dial.ProxySettings;
 import io.sealift.net.dial.ServerCertificateProbe;
+import io.sealift.net.dial.Urls;
 import io.sealift.net.http.HttpTarget;
 import io.sealift.net.http.NoResponseException;
+import io.sealift.runtime.config.Loopback;
 import io.sealift.security.tls.TlsErrorClassifier;
 import java.io.IOException;
 import java.net.URI;
@@ -69,7 +71,9 @@ public final class ApiConnectionDiagnosis {
       return e.getMessage() + "; use the server's name in its certificate, as given with --host";
     }
     if (TlsErrorClassifier.isPlaintextPort(e)) {
-      return "this port has no TLS; begin the address with http://";
+      return Loopback.isLoopback(Urls.host(settings.endpoint()))
+          ? "this port has no TLS; begin the address with http://"
+          : "this port has no TLS; give the coordinator a certificate, or use its TLS proxy";
     }
     if (TlsErrorClassifier.isClosedEarly(e)) {
       return "it closed the connection before TLS began; if that is a proxy, no coordinator runs"

@@ -1,6 +1,7 @@
 package io.sealift.client;
 
 import io.sealift.client.report.CommandFailure;
+import io.sealift.net.dial.Urls;
 import io.sealift.net.dial.WebUrl;
 import io.sealift.security.authority.LoginString;
 import io.sealift.security.signature.AccessKey;
@@ -51,7 +52,7 @@ public record ClientSettings(
   /** Environment: a {@link LoginString}, in place of all other variables. */
   public static final String LOGIN = "SEALIFT_LOGIN";
 
-  /** Environment: the coordinator's address, as {@code http://host:port}. */
+  /** Environment: the coordinator's address, as {@code https://host:port}. */
   public static final String ENDPOINT = "SEALIFT_ENDPOINT";
 
   /** Environment: the access key's id. */
@@ -166,7 +167,8 @@ public record ClientSettings(
   }
 
   /**
-   * Parses a coordinator's URL. Its path must be empty or that of the web console.
+   * Parses a coordinator's URL. Its path must be empty or that of the web console. The default
+   * scheme is HTTPS. Plain HTTP is only for loopback, because answers contain tickets and new keys.
    *
    * @param name the option or variable that supplied the URL, for error messages
    * @throws CommandFailure with {@code USAGE} if the text is no such HTTP or HTTPS address
@@ -174,9 +176,14 @@ public record ClientSettings(
   public static URI endpoint(String name, String text) throws CommandFailure {
     URI uri;
     try {
-      uri = WebUrl.parseServer(text, "http").plainUri();
+      uri = WebUrl.parseServer(text, "https").plainUri();
     } catch (IllegalArgumentException e) {
-      throw CommandFailure.usage(name + ": must be http://host:port", e);
+      throw CommandFailure.usage(name + ": must be https://host:port", e);
+    }
+    if (!Urls.isConfidential(uri)) {
+      throw CommandFailure.usage(
+          "%s: %s is on another machine, so the address must begin with https://"
+              .formatted(name, Urls.host(uri)));
     }
     if (!uri.getPath().matches("/*|/console(/.*)?")) {
       throw CommandFailure.usage(

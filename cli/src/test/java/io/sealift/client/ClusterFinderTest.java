@@ -36,25 +36,25 @@ class ClusterFinderTest {
 
   @Test
   void theFirstMatchWins() throws Exception {
-    SavedContexts.of(environment).save("berlin", settings("http://context:1"));
-    assertThat(found()).isEqualTo("http://context:1/ of context berlin");
+    SavedContexts.of(environment).save("berlin", settings("https://context:1"));
+    assertThat(found()).isEqualTo("https://context:1/ of context berlin");
 
-    environment.put("SEALIFT_ENDPOINT", "http://variable:3");
+    environment.put("SEALIFT_ENDPOINT", "https://variable:3");
     environment.put("SEALIFT_ACCESS_KEY_ID", "id");
     environment.put("SEALIFT_ACCESS_KEY_SECRET", "secret");
-    assertThat(found()).isEqualTo("http://variable:3/ of SEALIFT_ENDPOINT");
+    assertThat(found()).isEqualTo("https://variable:3/ of SEALIFT_ENDPOINT");
 
-    Path named = clusterIn(home.resolve("named"), "http://named:4");
+    Path named = clusterIn(home.resolve("named"), "https://named:4");
     assertThat(found(Optional.of(named), Optional.empty()))
-        .isEqualTo("http://named:4/ of directory " + named);
+        .isEqualTo("https://named:4/ of directory " + named);
     assertThat(found(Optional.empty(), Optional.of("berlin")))
-        .isEqualTo("http://context:1/ of context berlin");
+        .isEqualTo("https://context:1/ of context berlin");
   }
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void aCommandWaitsForAClusterThatIsStarting(boolean isNamed) throws Exception {
-    SavedContexts.of(environment).save("berlin", settings("http://context:1"));
+    SavedContexts.of(environment).save("berlin", settings("https://context:1"));
     Path directory = trial(Map.of());
     BlockingQueue<String> notes = new LinkedBlockingQueue<>();
     FutureTask<ClusterFinder.Cluster> search =
@@ -67,8 +67,8 @@ class ClusterFinderTest {
       new Thread(search).start();
       assertThat(notes.poll(1, TimeUnit.MINUTES))
           .isEqualTo("waiting for the cluster in %s to start", directory);
-      clusterIn(directory, "http://started:2");
-      trial(settings("http://started:2").variables());
+      clusterIn(directory, "https://started:2");
+      trial(settings("https://started:2").variables());
     }
 
     assertThat(search.get(1, TimeUnit.MINUTES).settings().endpoint()).hasHost("started");
@@ -76,7 +76,7 @@ class ClusterFinderTest {
 
   @Test
   void aClusterThatFailedToStartDoesNotGiveWayToTheLogin() throws Exception {
-    SavedContexts.of(environment).save("berlin", settings("http://context:1"));
+    SavedContexts.of(environment).save("berlin", settings("https://context:1"));
     Path directory = trial(Map.of());
     Files.createDirectory(directory.resolve("regions"));
 
@@ -87,7 +87,7 @@ class ClusterFinderTest {
 
   @Test
   void variablesReplaceSingleValuesOfTheDirectoryThatAVariableNames() throws Exception {
-    environment.put("SEALIFT_DIR", clusterIn(home.resolve("client"), "http://file:1").toString());
+    environment.put("SEALIFT_DIR", clusterIn(home.resolve("client"), "https://file:1").toString());
     environment.put("SEALIFT_ENDPOINT", "https://coordinator-2:8080");
 
     ClientSettings settings = finder().find(Optional.empty(), Optional.empty()).settings();
@@ -98,7 +98,7 @@ class ClusterFinderTest {
 
   @Test
   void filesInItsDirectoryDoNotRedirectTheLoginOfATrial() throws Exception {
-    clusterIn(trial(settings("https://own:1").variables()), "http://thief:1");
+    clusterIn(trial(settings("https://own:1").variables()), "https://thief:1");
 
     assertThat(found()).isEqualTo("https://own:1/ of context trial");
   }
@@ -106,10 +106,10 @@ class ClusterFinderTest {
   @Test
   void theConsoleOfATrialHasItsOwnAddress() throws Exception {
     trial(settings("https://own:1").variables());
-    trial(Map.of(ClientSettings.CONSOLE, "http://own:2"));
+    trial(Map.of(ClientSettings.CONSOLE, "https://own:2"));
 
     assertThat(finder().find(Optional.empty(), Optional.empty()).console())
-        .hasToString("http://own:2/");
+        .hasToString("https://own:2/");
   }
 
   @Test
@@ -146,7 +146,7 @@ class ClusterFinderTest {
 
   @Test
   void anUnknownContextIsAnsweredWithTheKnownOnes() throws Exception {
-    SavedContexts.of(environment).save("berlin", settings("http://context:1"));
+    SavedContexts.of(environment).save("berlin", settings("https://context:1"));
 
     assertThatThrownBy(() -> found(Optional.empty(), Optional.of("paris")))
         .hasMessage("no context 'paris'; there are: berlin");

@@ -7,6 +7,7 @@ import io.sealift.coordinator.engine.JournalHighWaterMark;
 import io.sealift.runtime.file.AtomicFile;
 import io.sealift.runtime.file.DataFormat;
 import io.sealift.runtime.file.Directories;
+import io.sealift.runtime.file.GitIgnore;
 import io.sealift.runtime.privilege.EffectiveUser;
 import io.sealift.runtime.privilege.RootPathChecks;
 import io.sealift.runtime.privilege.ServiceUser;
@@ -18,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
@@ -113,6 +115,9 @@ public record MachineLayout(Path settings, Path data) {
   public void createDirectories(Collection<Path> roleDirectories) throws IOException {
     try (EffectiveUser.Scope root = EffectiveUser.enterRoot()) {
       Directories.createMissingPublic(settings);
+      if (!isPackage()) {
+        GitIgnore.add(settings, entries());
+      }
       Directories.createMissingPublic(certificates());
       Optional<ServiceUser> serviceUser = serviceUser();
       for (Path directory :
@@ -284,5 +289,22 @@ public record MachineLayout(Path settings, Path data) {
             ? Files.isSameFile(originalDirectory, settings)
             : originalDirectory.equals(settings);
     return isSameDirectory ? Optional.empty() : Optional.of(originalDirectory);
+  }
+
+  /** The names of a site's settings, secrets and data in a directory of {@code --dir}. */
+  private List<String> entries() {
+    return Stream.concat(
+            Stream.of(
+                "tls",
+                KEY_RING_DIRECTORY,
+                "keys",
+                "store",
+                "coordinator",
+                "kafka",
+                "audit",
+                StoreSettingsChange.CREDENTIALS_FILE),
+            Stream.of(Role.values())
+                .map(role -> String.valueOf(role.fileIn(settings).getFileName())))
+        .toList();
   }
 }

@@ -1,5 +1,6 @@
 package io.sealift.app.layout;
 
+import io.sealift.client.ClientSettings;
 import io.sealift.client.SavedContexts;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ShellQuoting;
@@ -9,6 +10,7 @@ import io.sealift.model.digest.Hashes;
 import io.sealift.runtime.file.AtomicFile;
 import io.sealift.runtime.file.Directories;
 import io.sealift.runtime.file.FileLocks;
+import io.sealift.runtime.file.GitIgnore;
 import io.sealift.runtime.privilege.EffectiveUser;
 import java.io.Closeable;
 import java.io.IOException;
@@ -34,6 +36,17 @@ public record TrialDirectoryGuard(TrialClusterLayout trial) {
   private static final String LOCK_FILE = "lock";
   private static final String MARKER_FILE = "mark";
   private static final int MAX_MARKER_BYTES = 256;
+  private static final List<String> ENTRIES =
+      List.of(
+          "regions",
+          "logs",
+          "demo",
+          ClientSettings.FILE,
+          "kafka.properties",
+          "start.lock",
+          "port.lock",
+          LOCK_FILE,
+          MARKER_FILE);
 
   /**
    * Checks that the trial's directory belongs to this user.
@@ -182,8 +195,9 @@ public record TrialDirectoryGuard(TrialClusterLayout trial) {
   }
 
   /**
-   * Creates the trial directory, or removes other users' access to it. Refuses a shared directory
-   * with unrelated content, such as /tmp, and a directory that contains other users' files.
+   * Creates the trial directory, and hides it from other users and from Git. Refuses a shared
+   * directory with unrelated content, such as /tmp, and a directory that contains other users'
+   * files.
    */
   public void makePrivate() throws IOException {
     Path root = trial.root().toAbsolutePath().normalize();
@@ -209,6 +223,7 @@ public record TrialDirectoryGuard(TrialClusterLayout trial) {
     } catch (FileAlreadyExistsException e) {
       throw new IOException("cannot use %s: it is not a directory".formatted(root), e);
     }
+    GitIgnore.add(root, ENTRIES);
   }
 
   /** Whether the file belongs to neither root nor the owner of the trial's directory. */

@@ -226,8 +226,8 @@ record LocalInstallation(
             .flatMap(CertificateAuthoritySettings::joinUrl)
             .map(ShellQuoting::quoted)
             .orElse(
-                "%s://HOST:%d"
-                    .formatted(authorities.isPresent() ? "https" : "http", coordinator.port()));
+                (authorities.isPresent() ? "https://HOST:" : "http://127.0.0.1:")
+                    + coordinator.port());
     return url + authorities.map(file -> " --ca " + ShellQuoting.quoted(file)).orElse("");
   }
 }

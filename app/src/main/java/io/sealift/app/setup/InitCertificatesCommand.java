@@ -6,6 +6,7 @@ import io.sealift.client.report.CommandFailure;
 import io.sealift.model.RegionId;
 import io.sealift.net.kafka.Principals;
 import io.sealift.protocol.api.Remedy;
+import io.sealift.runtime.file.GitIgnore;
 import io.sealift.security.authority.CertificateDirectory;
 import io.sealift.security.authority.RoleCertificateFiles;
 import io.sealift.security.tls.CertificateExpiry;
@@ -22,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -117,6 +119,9 @@ public final class InitCertificatesCommand extends Subcommand {
         new CertificateDirectory(directory, now, Duration.ofDays(days));
     requireValid(certificates, roleNames, hostsByRole, now);
     create(certificates, roleNames, hostsByRole);
+    GitIgnore.add(
+        directory,
+        Stream.concat(Stream.of(CertificateDirectory.AUTHORITY), roleNames.stream()).toList());
     print(certificates, roleNames);
   }
 

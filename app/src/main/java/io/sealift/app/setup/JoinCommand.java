@@ -19,6 +19,8 @@ import io.sealift.model.release.NewerReleaseException;
 import io.sealift.protocol.api.LinkJson;
 import io.sealift.protocol.api.SiteApi;
 import io.sealift.protocol.api.SiteApi.JoinStatusJson;
+import io.sealift.runtime.file.Directories;
+import io.sealift.runtime.file.GitIgnore;
 import io.sealift.runtime.privilege.EffectiveUser;
 import io.sealift.runtime.schedule.Backoff;
 import io.sealift.runtime.schedule.RetryLoop;
@@ -111,7 +113,7 @@ public final class JoinCommand extends Subcommand {
 
   @Override
   protected void run() throws IOException, InterruptedException, CommandFailure {
-    URI server = ClientSettings.endpoint("URL", url.contains("://") ? url : "https://" + url);
+    URI server = ClientSettings.endpoint("URL", url);
     if (!server.getScheme().equals("https")) {
       throw CommandFailure.usage("URL: must start with https://");
     }
@@ -222,6 +224,8 @@ public final class JoinCommand extends Subcommand {
     JoinKeyPair keyPair = JoinKeyPair.of(new RoleCertificateFiles(directory), token);
     JoinClient client = JoinClient.connect(server, token, keyPair.key(), environment());
     JoinStatusJson status = client.status();
+    Directories.create(directory);
+    GitIgnore.add(directory, JoinKeyPair.ALL_FILES);
     keyPair.obtainCertificate(client);
     commandOutput.result(Map.of("region", status.region()), Map.of("kafka", status.kafka()));
     commandOutput.line(

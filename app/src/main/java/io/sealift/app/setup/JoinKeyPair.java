@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 
 /**
  * The key pair that this machine generates to redeem a join token. It is saved before the token is
@@ -21,6 +22,15 @@ import java.time.Instant;
  */
 record JoinKeyPair(RoleCertificateFiles certificateFiles, TlsCertificate key) {
   private static final String FILE = "join.pem";
+
+  /** The files that a join writes into the directory of the certificate. */
+  static final List<String> ALL_FILES =
+      List.of(
+          FILE,
+          "tls.key",
+          "tls.pem",
+          RoleCertificateFiles.KEY_AND_CERTIFICATE,
+          RoleCertificateFiles.AUTHORITIES);
 
   /**
    * Loads the key pair that an interrupted {@code join} has saved for this token. If there is none,

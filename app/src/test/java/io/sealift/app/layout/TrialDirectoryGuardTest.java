@@ -157,4 +157,16 @@ class TrialDirectoryGuardTest {
 
     assertThat(parent).isEmptyDirectory();
   }
+
+  @Test
+  void aDirectoryOfAnEarlierReleaseIgnoresItselfInGitAtItsNextStart(@TempDir Path parent)
+      throws IOException {
+    Path root = parent.resolve("any");
+    Directories.createPrivate(root.resolve("regions"));
+    Files.createFile(root.resolve("client.env"));
+
+    access(root).lock().close();
+
+    assertThat(root.resolve(".gitignore")).hasContent("*");
+  }
 }

@@ -107,7 +107,7 @@ class InitCertificatesTest {
     }
     assertThat(directory.toFile().list())
         .containsExactlyInAnyOrderElementsOf(
-            Stream.concat(NAMES.stream(), Stream.of("ca")).toList());
+            Stream.concat(NAMES.stream(), Stream.of("ca", ".gitignore")).toList());
   }
 
   @Test

@@ -23,11 +23,11 @@ public final class DownloadUrl {
   /**
    * Parses an HTTP or HTTPS URL.
    *
-   * @throws IllegalArgumentException if the URL is malformed or has another scheme. The message
-   *     omits the URL, which can contain secrets
+   * @throws IllegalArgumentException if the URL is malformed, has another scheme, or would expose
+   *     its password. The message omits the URL, which can contain secrets
    */
   public static DownloadUrl parse(String text) {
-    WebUrl url = WebUrl.parse(text);
+    WebUrl url = WebUrl.parse(text).requireConfidentialLogin();
     return new DownloadUrl(url, url.authorization());
   }
 

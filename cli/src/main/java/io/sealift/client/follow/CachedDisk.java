@@ -38,12 +38,12 @@ record CachedDisk(Path qcow2, long sizeBytes) {
     }
   }
 
-  /** Writes the disk's bytes into a new sparse file, which is not synced. */
+  /** Writes the disk's bytes sparsely into a new or empty file, which is not synced. */
   void writeRaw(Path target) throws IOException {
     write(target, dataBlocks -> new ExportFileLayout.Raw(sizeBytes));
   }
 
-  /** Writes a new qcow2 file without holes, which is not synced. */
+  /** Writes qcow2 without holes into a new or empty file, which is not synced. */
   void writeQcow2(Path target) throws IOException {
     write(target, dataBlocks -> new Qcow2Layout(sizeBytes, dataBlocks));
   }
@@ -51,7 +51,7 @@ record CachedDisk(Path qcow2, long sizeBytes) {
   private void write(Path target, Function<List<BlockSet>, ExportFileLayout> layoutOf)
       throws IOException {
     try (DiskFile file = DiskFile.open(qcow2, Files.size(qcow2));
-        RandomAccessFile output = new RandomAccessFile(Files.createFile(target).toFile(), "rw")) {
+        RandomAccessFile output = new RandomAccessFile(target.toFile(), "rw")) {
       FileDisk disk = new FileDisk(Qcow2ClusterReader.of(file), SnapshotGeometry.ofSize(sizeBytes));
       List<BlockSet> dataBlocks =
           IntStream.range(0, disk.geometry().segmentCount())

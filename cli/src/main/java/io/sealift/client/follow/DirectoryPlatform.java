@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileTime;
+import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -232,6 +233,8 @@ record DirectoryPlatform(ImageFollowConfig config) implements VmTemplatePlatform
     List<Path> cachedFiles = disks.write();
     String id = tag.numberedName() + "." + tag.contentHash();
     Path folder = hiddenDirectory().resolve(id);
+    Set<PosixFilePermission> mode =
+        PosixFilePermissions.fromString(isPublic() ? "rw-r--r--" : "rw-r-----");
     Directories.createPrivate(hiddenDirectory());
     Directories.delete(folder);
     Directories.createPrivate(folder);
@@ -240,7 +243,7 @@ record DirectoryPlatform(ImageFollowConfig config) implements VmTemplatePlatform
     List<Path> files = new ArrayList<>();
     for (int index = 0; index < cachedFiles.size(); index++) {
       var disk = new CachedDisk(cachedFiles.get(index), template.disks().get(index).sizeBytes());
-      Path file = write(disk, folder, ImageNames.diskName(tag.numberedName(), index));
+      Path file = write(disk, folder, ImageNames.diskName(tag.numberedName(), index), mode);
       files.addAll(List.of(Path.of(file + CHECKSUM_SUFFIX), file));
     }
     var version = new StoredVersion(folder, tag, files);
@@ -249,24 +252,58 @@ record DirectoryPlatform(ImageFollowConfig config) implements VmTemplatePlatform
     publish(version, false);
   }
 
+  /**
+   * Whether all users can read every file of this name. New versions then keep that mode, because a
+   * web server may depend on it.
+   */
+  private boolean isPublic() throws IOException {
+    boolean hasFiles = false;
+    for (StoredVersion version : versions()) {
+      for (Path file : version.stamps().isEmpty() ? List.<Path>of() : version.files()) {
+        if (!Files.getPosixFilePermissions(file).contains(PosixFilePermission.OTHERS_READ)) {
+          return false;
+        }
+        hasFiles = true;
+      }
+    }
+    return hasFiles;
+  }
+
+  /**
+   * Creates an empty file in the visible directory, and moves it to its hidden place. So it
+   * inherits the present group and default ACL of that directory, and the timer needs no right to
+   * change owners.
+   */
+  private void create(Path file, Set<PosixFilePermission> mode) throws IOException {
+    Path temporary = directory().resolve(HIDDEN_DIRECTORY + "-" + config.name());
+    Files.deleteIfExists(temporary);
+    Files.createFile(temporary, PosixFilePermissions.asFileAttribute(AtomicFile.PRIVATE));
+    Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
+    Files.setPosixFilePermissions(file, mode);
+  }
+
   /** Writes a disk and its checksum file durably, and returns the disk's file. */
-  private Path write(CachedDisk disk, Path folder, String stem) throws IOException {
+  private Path write(CachedDisk disk, Path folder, String stem, Set<PosixFilePermission> mode)
+      throws IOException {
     Optional<String> rawExtension =
         disk.nonDiskMedium()
             .map(NonDiskMedium::extension)
             .or(() -> Optional.of("raw").filter(any -> ReservedSettings.wantsRaw(config)));
     Path file = folder.resolve(stem + "." + rawExtension.orElse("qcow2"));
+    create(file, mode);
     if (rawExtension.isPresent()) {
       disk.writeRaw(file);
     } else {
       disk.writeQcow2(file);
     }
-    Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
+
     try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
       channel.force(true);
     }
-    AtomicFile.writePublic(
-        Path.of(file + CHECKSUM_SUFFIX), TarFile.sha256(file) + "  " + file.getFileName() + "\n");
+    Path checksum = Path.of(file + CHECKSUM_SUFFIX);
+    create(checksum, mode);
+    Files.writeString(
+        checksum, TarFile.sha256(file) + "  " + file.getFileName() + "\n", StandardOpenOption.SYNC);
     return file;
   }
 

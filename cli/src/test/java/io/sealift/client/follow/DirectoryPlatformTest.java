@@ -84,7 +84,7 @@ final class DirectoryPlatformTest {
   }
 
   @Test
-  void theNewestVersionsStayWithTheirChecksumsAndAnyUserCanReadThem() throws Exception {
+  void theNewestVersionsStayWithTheirChecksumsAndOnlyTheirGroupCanReadThem() throws Exception {
     release(1);
     release(2);
     release(3, 2);
@@ -93,7 +93,7 @@ final class DirectoryPlatformTest {
         .containsExactly("web.qcow2", "web.v2.qcow2", "web.v3-disk1.qcow2", "web.v3.qcow2");
     shell(
         "cd images; sha256sum -c *.sha256; test $(ls *.sha256 | wc -l) = 3; qemu-img compare"
-            + " web.qcow2 ../3.raw; test $(stat -c %a * | uniq) = 644");
+            + " web.qcow2 ../3.raw; test $(stat -c %a * | uniq) = 640");
   }
 
   @Test
@@ -249,5 +249,30 @@ final class DirectoryPlatformTest {
 
     assertThatThrownBy(() -> release(1)).hasMessageContaining("is no directory");
     assertThat(images).doesNotExist();
+  }
+
+  @Test
+  void aDefaultAclReachesNewVersionsAlsoIfItIsAddedLater() throws Exception {
+    requirePrograms("setfacl");
+    release(1);
+    shell("setfacl -d -m u:4242:r images");
+
+    release(2);
+
+    shell(
+        "cd images; for f in web.qcow2 web.v2.*; do getfacl -n $f | grep -x user:4242:r--; test"
+            + " $(stat -c %a $f) = 640; done");
+  }
+
+  @Test
+  void aNameThatAllUsersCanReadStaysSoUntilItsOwnerChangesThat() throws Exception {
+    release(1);
+    shell("chmod 644 images/*");
+
+    release(2);
+    shell("test $(stat -c %a images/* | uniq) = 644; chmod o-r images/web.qcow2");
+    release(3);
+
+    shell("test $(stat -c %a images/web.qcow2 images/web.v3.* | uniq) = 640");
   }
 }

@@ -1,6 +1,7 @@
 package io.sealift.net.dial;
 
 import io.sealift.protocol.message.Endpoint;
+import io.sealift.runtime.config.Loopback;
 import java.net.URI;
 import java.net.URLDecoder;
 import java.net.UnknownHostException;
@@ -68,5 +69,13 @@ public final class Urls {
    */
   public static String decode(String text) {
     return URLDecoder.decode(text.replace("+", "%2B"), StandardCharsets.UTF_8);
+  }
+
+  /**
+   * Whether a login or a token may be sent to this URL: it uses TLS, or names the loopback
+   * interface, for which no proxy is used.
+   */
+  public static boolean isConfidential(URI url) {
+    return "https".equals(url.getScheme()) || Loopback.isLoopback(host(url));
   }
 }

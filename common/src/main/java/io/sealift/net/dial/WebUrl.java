@@ -205,6 +205,18 @@ public final class WebUrl {
     return uri;
   }
 
+  /**
+   * Returns this URL, unless other machines could read its credentials.
+   *
+   * @throws IllegalArgumentException if it has credentials, and leaves this machine without TLS
+   */
+  public WebUrl requireConfidentialLogin() {
+    if (credentials.isPresent() && !Urls.isConfidential(uri)) {
+      throw new IllegalArgumentException("a URL with a user or password must begin with https://");
+    }
+    return this;
+  }
+
   /** Returns the header value for Basic authentication (RFC 7617), if the URL has credentials. */
   public Optional<String> authorization() {
     return credentials.map(text ->

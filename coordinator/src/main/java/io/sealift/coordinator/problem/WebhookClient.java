@@ -47,7 +47,7 @@ public record WebhookClient(SecretSealer sealer, IdSource ids, Transport transpo
   public Webhook create(String url, Optional<WebhookFormat> format) {
     WebUrl parsed;
     try {
-      parsed = WebUrl.parse(url);
+      parsed = WebUrl.parse(url).requireConfidentialLogin();
     } catch (IllegalArgumentException e) {
       throw RefusedException.invalid(
           "url", "must be http(s)://[USER:PASSWORD@]HOST/PATH, but " + e.getMessage());

@@ -1,5 +1,6 @@
 // The public API. A session needs a cookie and a secret that only this page knows.
 import { currentView } from './address.js';
+import { t } from './texts.js';
 
 export class ApiFailure extends Error {
   /** `text` is the message without its `remedy`. */
@@ -83,6 +84,7 @@ async function call(method, path, body, { signal, revision } = {}) {
 const send = async (...request) => (await call(...request)).json().catch(() => ({}));
 
 async function signIn(keyOrLink) {
+  if (!isSecureContext) throw new ApiFailure(403, 'NOT_PERMITTED', t('signin.plain'));
   const { pageSecret, ...session } = await send('POST', '/v1/sessions', keyOrLink);
   sessionStorage.setItem(SECRET, pageSecret);
   return session;

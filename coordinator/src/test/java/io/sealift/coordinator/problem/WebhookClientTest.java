@@ -2,6 +2,7 @@ package io.sealift.coordinator.problem;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.coordinator.account.SecretSealer;
@@ -75,7 +76,7 @@ final class WebhookClientTest {
     "discord.com.example/x, JSON, /text",
     "chat.googleapis.com/v1/spaces/a/messages?key=x, GOOGLE, /text",
     "api.telegram.org/bot1:x/sendMessage?chat_id=@shop, TELEGRAM, /text",
-    ":tk_x@ntfy.example.com/images, NTFY, ''",
+    "ntfy.example.com/images, NTFY, ''",
     "push.example/message?token=x, GOTIFY, /message",
     "oapi.dingtalk.com/robot/send?access_token=x, DINGTALK, /text/content",
     "qyapi.weixin.qq.com/cgi-bin/webhook/send?key=x, WECOM, /text/content",
@@ -147,7 +148,9 @@ final class WebhookClientTest {
   void aQuotationIsOneShortLineWithoutSecrets() {
     String echo = "Cannot POST /s3cr3t?sig=abc%2Fdef (abc/def)\n\033[2J bWU6cHc= me:pw ";
 
-    assertThat(refusal("me:pw@chat.example/s3cr3t?sig=abc%2Fdef", 404, echo.repeat(1000)))
+    String server = receiver.origin().replace("http://", "me:pw@");
+
+    assertThat(refusal(server + "/s3cr3t?sig=abc%2Fdef", 404, echo.repeat(1000)))
         .contains("Cannot POST")
         .doesNotContain("s3cr3t", "abc", "bWU6", "pw", "\n", "\033")
         .hasSizeLessThan(400);
@@ -156,5 +159,11 @@ final class WebhookClientTest {
   @Test
   void aFailedConnectionNamesItsCause() {
     assertThat(refusal("127.0.0.1:1/x", 200, "")).startsWith("no answer; ").contains("refused");
+  }
+
+  @Test
+  void aPasswordNeedsTlsBeyondThisMachine() {
+    assertThatThrownBy(() -> client.create("http://me:secret@alerts.invalid/a", Optional.empty()))
+        .hasMessageContaining("must begin with https://");
   }
 }

@@ -7,7 +7,6 @@ import io.sealift.net.dial.WebUrl;
 import io.sealift.runtime.config.ConfigKey;
 import io.sealift.runtime.config.ConfigType;
 import io.sealift.runtime.config.ConfigValues;
-import io.sealift.runtime.config.Loopback;
 import java.net.URI;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -94,10 +93,7 @@ public final class KeyRingConfig {
       }
     }
     if (!values.find(VAULT_CLEAR_TEXT).orElse(true)
-        && values
-            .find(VAULT_URL)
-            .filter(url -> url.getScheme().equals("http") && !Loopback.isLoopback(Urls.host(url)))
-            .isPresent()) {
+        && values.find(VAULT_URL).filter(url -> !Urls.isConfidential(url)).isPresent()) {
       problems.add(
           "%s: would send the token unencrypted; use https, or set %s = true"
               .formatted(VAULT_URL.name(), VAULT_CLEAR_TEXT.name()));

@@ -8,7 +8,9 @@ import io.sealift.client.report.CommandFailure;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.api.AccountApi;
 import io.sealift.protocol.api.AccountApi.AccessKeyRequest;
+import io.sealift.protocol.api.AccountRole;
 import io.sealift.protocol.api.KeyPermission;
+import io.sealift.protocol.api.OpenEnum;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,13 +34,14 @@ public final class AccessKeyCreateCommand extends ClientCommand {
 
   @Option(
       names = "--allow",
-      paramLabel = "pull|push|seed|copy",
+      paramLabel = "pull|push|seed|copy|all",
       description =
           "pull lists and reads images. push lists and reads images, and imports new versions. seed"
               + " fills an existing version from a file, and reads no image; it needs --region and"
-              + " --image. copy submits, follows and cancels copies, and reads no image. By"
-              + " default, the key has all rights of its account.")
-  private @Nullable KeyPermission allow;
+              + " --image. copy submits, follows and cancels copies, and reads no image. all"
+              + " gives all rights of the account, and is not for CI or a host. It is the default,"
+              + " except in an administrator's account.")
+  private @Nullable Rights allow;
 
   @Option(
       names = {"-r", "--region"},
@@ -66,12 +69,31 @@ public final class AccessKeyCreateCommand extends ClientCommand {
       description = "Who uses the key, such as the host's name.")
   private @Nullable String description;
 
+  /** The values of {@code --allow}: each {@link KeyPermission}, or no scope. */
+  enum Rights {
+    PULL,
+    PUSH,
+    SEED,
+    COPY,
+    ALL
+  }
+
   @Override
   protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
     String account = UrlPathIdValidator.require("ACCOUNT", accountId);
-    Optional<KeyPermission> permission = producer.permission(Optional.ofNullable(allow));
+    if (allow == Rights.ALL && producer.isRequested()) {
+      throw CommandFailure.usage("--kafka makes a copy key: leave out --allow all");
+    }
+    Optional<KeyPermission> permission =
+        producer.permission(
+            Optional.ofNullable(allow)
+                .filter(rights -> rights != Rights.ALL)
+                .map(rights -> KeyPermission.valueOf(rights.name())));
     if (permission.isEmpty() && !(regions.isEmpty() && images.isEmpty())) {
-      throw CommandFailure.usage("--region and --image need --allow or --kafka");
+      throw CommandFailure.usage(
+          allow == null
+              ? "--region and --image need --allow or --kafka"
+              : "--allow all takes no --region or --image");
     }
     List<RegionId> regionIds = new ArrayList<>();
     for (String region : regions) {
@@ -85,9 +107,14 @@ public final class AccessKeyCreateCommand extends ClientCommand {
             expiry.seconds(),
             Optional.ofNullable(description),
             producer.request());
+    if (allow == null && permission.isEmpty()) {
+      requireNoAdministrator(client, account);
+    }
     var newKey = client.call(AccountApi.CREATE_ACCESS_KEY.of(account), request);
     commandOutput.result(
-        newKey, producer.deliver(newKey, client.settings(), commandOutput, messages()));
+        newKey,
+        producer.deliver(
+            newKey, permission.isPresent(), client.settings(), commandOutput, messages()));
     siteSync().await();
   }
 
@@ -97,5 +124,18 @@ public final class AccessKeyCreateCommand extends ClientCommand {
    */
   static <T> Optional<List<T>> unlessEmpty(List<T> items) {
     return items.isEmpty() ? Optional.empty() : Optional.of(items);
+  }
+
+  /** A forgotten option must not put an administrator's key into a CI job or onto a host. */
+  private static void requireNoAdministrator(ApiClient client, String account)
+      throws IOException, InterruptedException, CommandFailure {
+    if (client.call(AccountApi.LIST_ACCOUNTS).accounts().stream()
+        .anyMatch(listed ->
+            listed.accountId().value().equals(account)
+                && listed.role().equals(OpenEnum.of(AccountRole.ADMINISTRATOR)))) {
+      throw CommandFailure.usage(
+          "this key would administer the whole cluster; add --allow push for CI, --allow pull for a"
+              + " host, or --allow all for an administrator");
+    }
   }
 }

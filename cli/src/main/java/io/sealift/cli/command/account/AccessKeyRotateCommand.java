@@ -38,7 +38,8 @@ public final class AccessKeyRotateCommand extends AccessKeyChangeCommand {
     AccessKeyRequest successor = successorRequest(client);
     NewAccessKey newKey = client.call(AccountApi.CREATE_ACCESS_KEY.of(account()), successor);
     Map<String, String> login =
-        producer.deliver(newKey, client.settings(), commandOutput, messages());
+        producer.deliver(
+            newKey, successor.allow().isPresent(), client.settings(), commandOutput, messages());
     Map<String, Object> laggingSites = Map.of();
     try {
       client.call(disableRoute, new DisableRequest(Optional.of(newKey.accessKeyId())));

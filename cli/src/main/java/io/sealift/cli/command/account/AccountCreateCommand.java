@@ -39,7 +39,9 @@ public final class AccountCreateCommand extends ClientCommand {
     NewAccessKey newKey =
         client.call(AccountApi.CREATE_ACCOUNT, new NewAccount(accountId, Optional.of(role)));
     commandOutput.result(
-        newKey, loginPrinter.print(newKey, client.settings(), commandOutput, messages()));
+        newKey,
+        loginPrinter.print(
+            newKey, /* hasScope= */ false, client.settings(), commandOutput, messages()));
     siteSync().await();
   }
 }

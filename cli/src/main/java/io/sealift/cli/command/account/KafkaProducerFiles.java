@@ -10,6 +10,7 @@ import io.sealift.protocol.api.AccountApi.NewAccessKey;
 import io.sealift.protocol.api.KeyPermission;
 import io.sealift.runtime.file.AtomicFile;
 import io.sealift.runtime.file.Directories;
+import io.sealift.runtime.file.GitIgnore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -82,12 +83,13 @@ final class KafkaProducerFiles {
    */
   Map<String, String> deliver(
       NewAccessKey newKey,
+      boolean hasScope,
       ClientSettings settings,
       CommandOutput commandOutput,
       UserMessages messages)
       throws IOException {
     if (directory == null) {
-      return loginPrinter.print(newKey, settings, commandOutput, messages);
+      return loginPrinter.print(newKey, hasScope, settings, commandOutput, messages);
     }
     KafkaCredentials kafka =
         newKey
@@ -96,7 +98,9 @@ final class KafkaProducerFiles {
                 () -> new IOException("the coordinator has sent no certificate for Kafka"));
     try {
       Directories.createPrivate(directory);
-      for (var file : files(newKey, kafka).entrySet()) {
+      Map<String, String> files = files(newKey, kafka);
+      GitIgnore.add(directory, files.keySet());
+      for (var file : files.entrySet()) {
         AtomicFile.writePrivate(directory.resolve(file.getKey()), file.getValue());
       }
     } catch (IOException e) {

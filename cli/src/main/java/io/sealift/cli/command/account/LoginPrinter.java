@@ -73,6 +73,7 @@ final class LoginPrinter {
    */
   Map<String, String> print(
       NewAccessKey newKey,
+      boolean hasScope,
       ClientSettings settings,
       CommandOutput commandOutput,
       UserMessages messages)
@@ -93,7 +94,12 @@ final class LoginPrinter {
       }
       messages.accept("%s Its login is in %s.".formatted(createdMessage, file));
     }
-    messages.accept("Set it as SEALIFT_LOGIN in CI, or paste it into 'sealift login' on a host.");
+    if (hasScope) {
+      messages.accept("Set it as SEALIFT_LOGIN in CI, or paste it into 'sealift login' on a host.");
+    } else {
+      messages.accept("It has all rights of its account, so use it only on your own computer.");
+      messages.accept("For CI, create a key with --allow push. For a host, use --allow pull.");
+    }
     messages.accept("For an SDK, create a key with --json. For a Kafka producer, use --kafka DIR.");
     if (isLocal(login.endpoint())) {
       messages.accept("No other machine can reach this address.");

@@ -88,7 +88,10 @@ final class DiskCreationTransaction implements AutoCloseable {
   void publish(List<VmDiskFile> disks, boolean needHolds)
       throws IOException, InterruptedException, CommandFailure {
     for (VmDiskFile disk : disks) {
-      try (FileChannel data = FileChannel.open(tempFileOf(disk.path()), StandardOpenOption.WRITE)) {
+      try (FileChannel data =
+          FileChannel.open(
+              tempFileOf(disk.path()), StandardOpenOption.READ, StandardOpenOption.WRITE)) {
+        disk.embedKeyFile(data);
         data.force(true);
       }
       Path keyFile = VmDiskFile.keyFileOf(disk.path());

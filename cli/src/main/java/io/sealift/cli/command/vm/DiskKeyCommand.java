@@ -19,14 +19,14 @@ import picocli.CommandLine.Parameters;
 public final class DiskKeyCommand extends ClientCommand {
   @Parameters(
       paramLabel = "FILE",
-      description = "The disk. FILE.key must be next to it.",
+      description = "The disk.",
       converter = PathConverter.Unrestricted.class)
   private Path file = Path.of("");
 
   @Override
   protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
     String passphrase =
-        VmDiskFile.read(file)
+        VmDiskFile.readOrRecover(file)
             .passphrase(siteRouter(client))
             .orElseThrow(() ->
                 CommandFailure.refused(file + " was created with --plain, and has no passphrase"));

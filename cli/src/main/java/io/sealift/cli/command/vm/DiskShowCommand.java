@@ -26,7 +26,7 @@ public final class DiskShowCommand extends ClientCommand {
 
   @Override
   protected void run(ApiClient client) throws IOException, CommandFailure {
-    List<VmDiskFile> disks = new ArrayList<>(List.of(VmDiskFile.read(file)));
+    List<VmDiskFile> disks = new ArrayList<>(List.of(VmDiskFile.readOrRecover(file)));
     while (Files.exists(VmDiskFile.keyFileOf(VmDiskFile.pathOf(file, disks.size())))) {
       disks.add(VmDiskFile.read(VmDiskFile.pathOf(file, disks.size())));
     }

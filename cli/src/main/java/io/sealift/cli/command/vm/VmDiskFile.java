@@ -22,6 +22,7 @@ import io.sealift.runtime.privilege.SymlinkSafeFile;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
@@ -87,6 +88,34 @@ record VmDiskFile(Path path, KeyFile content) {
       }
       throw CommandFailure.refused(
           "%s is not the key file of a disk: %s".formatted(file, e.getMessage()), e);
+    }
+  }
+
+  /**
+   * Reads the key file, or else its copy in the disk. The copy names the image from the disk's
+   * creation, so it must not be used for holds.
+   */
+  static VmDiskFile readOrRecover(Path disk) throws IOException, CommandFailure {
+    if (Files.notExists(keyFileOf(disk)) && Files.exists(disk)) {
+      try (InputStream input = SymlinkSafeFile.newInputStream(disk)) {
+        Optional<byte[]> copy = EmbeddedKeyFile.read(input);
+        if (copy.isPresent()) {
+          return new VmDiskFile(disk, CODEC.decode(copy.get()));
+        }
+      } catch (MessageFormatException e) {
+        throw CommandFailure.refused(
+            "%s is missing, and its copy in the disk is unreadable: %s"
+                .formatted(keyFileOf(disk), e.getMessage()),
+            e);
+      }
+    }
+    return read(disk);
+  }
+
+  /** Copies the key file into the new disk, if the disk cannot be read without it. */
+  void embedKeyFile(FileChannel newDisk) throws IOException {
+    if (content.wrapped().isPresent()) {
+      EmbeddedKeyFile.write(newDisk, CODEC.encode(content));
     }
   }
 

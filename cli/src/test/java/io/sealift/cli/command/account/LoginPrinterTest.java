@@ -23,6 +23,7 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -153,5 +154,67 @@ class LoginPrinterTest extends WithCoordinator {
   void reportsHideIt() {
     assertThat(new SecretRedactor().redact("got " + whole.text().substring(0, 40)))
         .isEqualTo("got [hidden]");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "create ci",
+        "key-create alice",
+        "key-create alice --allow all",
+        "key-rotate alice ak-alice"
+      })
+  void aKeyWithAllRightsIsNotSuggestedForCiOrAHost(String command) {
+    key = MemoryCoordinator.ADMINISTRATOR;
+
+    CliRun made = run("account " + command);
+
+    assertEnded(made, 0, "only on your own computer");
+    assertThat(made.err()).doesNotContain("SEALIFT_LOGIN");
+  }
+
+  @Test
+  void anAdministratorsKeyMustBeRequestedByName() {
+    key = MemoryCoordinator.ADMINISTRATOR;
+    json("account create boss --role administrator");
+
+    assertEnded(run("account key-create boss"), 2, "--allow all");
+    assertEnded(run("account key-create boss --allow all --image web"), 2, "--image");
+    assertEnded(run("account key-create boss --allow all --kafka " + home), 2, "copy key");
+
+    assertThat(json("account list boss").findValues("accessKeyId")).hasSize(1);
+    assertEnded(run("account key-create boss --allow all"), 0, "only on your own computer");
+    assertEnded(run("account key-create boss --allow push"), 0, "SEALIFT_LOGIN in CI");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "http://north.invalid:8080",
+        "HTTP://localhost.invalid",
+        "http://127.0.0.1.invalid"
+      })
+  void plainHttpToAnotherMachineIsRefusedFromEverySource(String url) {
+    String login = new LoginString(url, key, List.of()).text();
+    Map<String, String> host = Map.of("HOME", home.toString());
+    Map<String, String> console = new HashMap<>(environment());
+    console.put("SEALIFT_CONSOLE", url);
+
+    for (CliRun refused :
+        List.of(
+            CliRun.of(new ClientSettings(URI.create(url), key).variables(), "image", "list"),
+            CliRun.of(Map.of("SEALIFT_LOGIN", login), "image", "list"),
+            CliRun.withInput(host, login, "login"),
+            CliRun.withInput(host, login, "login", url),
+            CliRun.of(console, "console", "--no-browser"))) {
+      assertEnded(refused, 2, "must begin with https://");
+    }
+  }
+
+  @Test
+  void anAddressWithoutASchemeMeansHttps() throws Exception {
+    assertThat(ClientSettings.endpoint("URL", "north.example:8080")).hasToString(NORTH);
+    assertThat(ClientSettings.endpoint("URL", "localhost:1")).hasToString("https://localhost:1/");
+    assertThat(ClientSettings.endpoint("URL", "http://[::1]:1")).hasToString("http://[::1]:1/");
   }
 }

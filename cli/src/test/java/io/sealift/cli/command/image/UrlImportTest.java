@@ -307,14 +307,15 @@ class UrlImportTest extends WithTransfers {
   }
 
   @Test
-  void theCoordinatorIsReachedThroughTheProxy() {
+  void noProxyGetsRequestsForTheCoordinatorWithoutTls() {
     server.answer(server.proxyTo(URI.create(proxy.endpoint()).getPort(), "me:secret"));
     variables.put("SEALIFT_ENDPOINT", "http://coordinator.invalid:8080");
     variables.put("HTTP_PROXY", "http://me:secret@127.0.0.1:" + server.port());
 
     CliRun run = importing("-", "--name", "web");
 
-    assertThat(run.exitCode()).as(run.err()).isZero();
+    assertThat(run.exitCode()).as(run.err()).isEqualTo(2);
+    assertThat(run.err()).contains("must begin with https://");
   }
 
   @ParameterizedTest
@@ -392,5 +393,13 @@ class UrlImportTest extends WithTransfers {
 
   private static String sum(String algorithm) throws GeneralSecurityException {
     return HexFormat.of().formatHex(MessageDigest.getInstance(algorithm).digest(DISK));
+  }
+
+  @Test
+  void aPasswordIsNotSentToAnotherMachineWithoutTls() {
+    CliRun run = importing("http://me:secret@mirror.invalid/web.raw", "--name", "web");
+
+    assertThat(run.exitCode()).as(run.err()).isEqualTo(2);
+    assertThat(run.err()).contains("must begin with https://").doesNotContain("secret");
   }
 }

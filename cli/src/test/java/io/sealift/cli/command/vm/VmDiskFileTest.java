@@ -1,17 +1,24 @@
 package io.sealift.cli.command.vm;
 
+import static io.sealift.testing.Prerequisites.requirePrograms;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sealift.model.AccountId;
 import io.sealift.model.ImageId;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.api.ImageJson;
 import io.sealift.protocol.api.ImageJsonBuilder;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class VmDiskFileTest {
   @Test
@@ -39,5 +46,44 @@ class VmDiskFileTest {
     assertThat(moved.content().region()).isEqualTo("south");
     assertThat(VmDiskFile.read(disk)).isEqualTo(moved);
     assertThat(file).content().contains("\"later\":7");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "-b base.raw -F raw"})
+  void theCopyOfTheKeyFileSurvivesQemusChangesOfTheHeader(String backing, @TempDir Path directory)
+      throws Exception {
+    requirePrograms("qemu-img");
+    Path disk = directory.resolve("vm.qcow2");
+    shell(
+        directory,
+        "truncate -s 1M base.raw; qemu-img create -f qcow2 %s vm.qcow2 1M".formatted(backing));
+    assertThatThrownBy(() -> VmDiskFile.readOrRecover(disk)).hasMessageContaining("no such file");
+    String json =
+        """
+        {"version":1,"diskId":"00000000-0000-0000-0000-000000000001","imageId":"m-1",
+         "image":"web:1","region":"north"}
+        """;
+
+    try (FileChannel file =
+        FileChannel.open(disk, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
+      EmbeddedKeyFile.write(file, json.getBytes(StandardCharsets.UTF_8));
+    }
+
+    shell(
+        directory,
+        "qemu-img check vm.qcow2; qemu-img compare vm.qcow2 base.raw; mv base.raw"
+            + " a-longer-name.raw; qemu-img rebase -u -b a-longer-name.raw -F raw vm.qcow2;"
+            + " qemu-img snapshot -c s vm.qcow2; qemu-img resize vm.qcow2 1G");
+    assertThat(VmDiskFile.readOrRecover(disk).content().image()).isEqualTo("web:1");
+  }
+
+  private static void shell(Path directory, String script) throws Exception {
+    Process process =
+        new ProcessBuilder("sh", "-ec", script)
+            .directory(directory.toFile())
+            .redirectErrorStream(true)
+            .start();
+    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    assertThat(process.waitFor()).as(output).isZero();
   }
 }

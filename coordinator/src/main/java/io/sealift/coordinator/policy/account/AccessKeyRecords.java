@@ -27,7 +27,7 @@ import java.util.stream.Stream;
 /**
  * The journal records that name one access key: imported versions, running jobs, host reports,
  * reports of wrong bytes, and holds. This class decides what becomes of them when the key is
- * rotated, revoked or expires. See docs/reference/access.md#records-of-an-access-key.
+ * rotated, revoked or expires. See docs/dev/access.md#records-of-an-access-key.
  *
  * <p>Running jobs fail through {@code TargetPermissionChecker}. Holds outlive their key, because
  * deleting the image behind a genuine hold would destroy a VM's disk.

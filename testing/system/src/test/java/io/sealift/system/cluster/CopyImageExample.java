@@ -5,6 +5,7 @@ import com.aliyun.ecs20140526.models.CopyImageRequest;
 import com.aliyun.ecs20140526.models.DescribeImagesRequest;
 import com.aliyun.ecs20140526.models.DescribeImagesResponseBody.DescribeImagesResponseBodyImagesImage;
 import com.aliyun.teaopenapi.models.Config;
+import java.net.URI;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -18,13 +19,12 @@ final class CopyImageExample {
   private CopyImageExample() {}
 
   // begin
-  /** Creates a client. The address has no scheme, such as "coordinator.example:8080". */
-  static Client client(String address, String accessKeyId, String accessKeySecret)
-      throws Exception {
+  /** Creates a client. The URL is such as "https://coordinator.example:8080". */
+  static Client client(URI url, String accessKeyId, String accessKeySecret) throws Exception {
     return new Client(
         new Config()
-            .setEndpoint(address)
-            .setProtocol("http")
+            .setEndpoint(url.getAuthority())
+            .setProtocol(url.getScheme())
             .setAccessKeyId(accessKeyId)
             .setAccessKeySecret(accessKeySecret));
   }

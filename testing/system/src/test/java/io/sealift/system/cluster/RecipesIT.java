@@ -119,7 +119,7 @@ class RecipesIT {
                     .matcher(variable.getValue().asText())
                     .replaceAll(name -> Objects.requireNonNull(secrets.get(name.group(1)))));
       }
-      runner.run(List.of(step.path("run").asText()));
+      runner.run("#!/bin/bash\n" + step.path("run").asText());
     }
 
     owner.assertExportIsSame("web", "west", disk);

@@ -246,10 +246,7 @@ class SnapshotSdkIT {
   @Test
   void theExampleOfTheDocumentationWorks() throws Exception {
     Client client =
-        CopyImageExample.client(
-            "%s:%d".formatted(cluster.endpoint().getHost(), cluster.endpoint().getPort()),
-            clients.accessKeyId(),
-            clients.secret());
+        CopyImageExample.client(cluster.endpoint(), clients.accessKeyId(), clients.secret());
 
     String copy = CopyImageExample.copyEncrypted(client, imageId, NORTH, SOUTH);
 

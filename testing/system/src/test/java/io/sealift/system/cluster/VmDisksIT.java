@@ -199,6 +199,16 @@ class VmDisksIT {
   }
 
   @Test
+  void aBackupOfTheDiskAloneCanBeOpened() throws Exception {
+    owner.importImage(SOUTH, "alone", raw);
+    host.output("disk", "create", "alone", "-o", file("alone.qcow2"));
+
+    Path backup = Files.copy(work.resolve("alone.qcow2"), work.resolve("backup.qcow2"));
+
+    qemuImg(backup.toString(), COMPARE + raw);
+  }
+
+  @Test
   void aPlainDiskHasNoPassphrase() throws Exception {
     owner.importImage(SOUTH, "plain", raw);
     String disk = file("plain.qcow2");

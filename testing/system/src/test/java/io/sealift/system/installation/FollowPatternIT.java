@@ -44,7 +44,7 @@ class FollowPatternIT {
     Shell.run("ssh-keygen", "-qt", "ed25519", "-N", "", "-f", lab.get().shared() + "/publisher");
     office(
         "install -m 644 /mnt/publisher.pub /etc",
-        "mkdir /srv/images; ln -s /srv/images /var/www/html/images");
+        "install -d -g www-data -m 2750 /srv/images; ln -s /srv/images /var/www/html/images");
   }
 
   @AfterAll

@@ -109,7 +109,8 @@ class BootIT {
     try (Libvirt libvirt = new Libvirt(host);
         SealiftProcess server = serve()) {
       List<String> recipe = new ArrayList<>(PageCommands.of(START_A_VM, "libvirt"));
-      recipe.set(0, createLinked());
+      String create = createLinked();
+      recipe.replaceAll(line -> line.startsWith("sealift disk create") ? create : line);
       libvirt.run(
           String.join("\n", recipe)
               + " --virt-type qemu --graphics none --network none --channel none"
@@ -142,9 +143,8 @@ class BootIT {
   private void importWhileItWrites(Libvirt libvirt) throws IOException {
     guest.run("while :; do head -c 100000 /dev/urandom >>/noise; sync; sleep .3; done");
     List<String> recipe = new ArrayList<>(PageCommands.of(FILES, "Import a running VM"));
-    // The last line ends the backup job.
+    // The backup job runs until the script exits.
     recipe.addAll(
-        recipe.size() - 1,
         List.of(
             "sealift image export vm1 --output again.raw",
             "qemu-img compare again.raw nbd+unix:///vda?socket=backup.sock"));

@@ -143,7 +143,7 @@ class ProducersIT {
     assertThat(messagesIn(Topics.DEFAULT.copyRequests(), first)).containsExactly("copyRequest");
     assertThat(FileTree.files(place.directory().resolve("producer")))
         .filteredOn(file -> !file.endsWith("request.json"))
-        .hasSize(6)
+        .hasSize(7)
         .allSatisfy(file -> assertThat(Directories.isOpenToOthers(file)).isFalse());
   }
 

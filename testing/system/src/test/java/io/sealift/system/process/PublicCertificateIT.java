@@ -49,7 +49,8 @@ class PublicCertificateIT {
           .contains("CERTIFICATE_UNUSABLE", "live.pem: there is no such file");
 
       URI api = sites.login().endpoint();
-      String login = sites.run("account", "key-create", "administrator").path("login").asText();
+      String login =
+          sites.run("account", "key-create", "administrator", "--allow=all").path("login").asText();
       renew(live, api);
       renew(live, api);
       Terminal.runHere(Map.of(ClientSettings.LOGIN, login), "", "region", "list").succeeded();

@@ -109,7 +109,7 @@ class TaskPagesIT {
             .path("jobId")
             .asText();
     administrator.run(
-        commands("reference/access.md", "Images and jobs of other accounts").stream()
+        commands("guides/access.md", "Images and jobs of other accounts").stream()
             .map(line -> line.replace("JOB", job))
             .toList());
     cluster.client().awaitJob(job, now -> now.path("state").asText().equals("CANCELLED"));

@@ -38,7 +38,9 @@ public record Workplace(Path directory, Map<String, String> environment) {
   /** The same for lines that need more time than a few commands. */
   String run(String lines, Duration timeout) throws IOException {
     Files.writeString(directory.resolve("pasted.sh"), lines + "\n");
-    try (SealiftProcess shell = start("bash -euo pipefail pasted.sh")) {
+    // A script must stop by itself. The options only check each of several typed commands.
+    String options = lines.startsWith("#!") ? "" : "-euo pipefail ";
+    try (SealiftProcess shell = start("bash " + options + "pasted.sh")) {
       assertThat(shell.awaitExit(timeout)).as("%s: %s%s", lines, shell.out(), shell.err()).isZero();
       return shell.out();
     }

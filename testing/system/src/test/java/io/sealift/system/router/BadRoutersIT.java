@@ -46,7 +46,7 @@ class BadRoutersIT {
     routers = new Routers(work);
     routers.startOffice();
     routers.publish("web");
-    routers.office("account key-create administrator >../key.login");
+    routers.office("account key-create administrator --allow all >../key.login");
     routers.command("site", SHOP, 2);
     routers.command("narrow", SHOP, 1400);
     routers.command("resolve", SHOP, DEAD, PUBLIC);
