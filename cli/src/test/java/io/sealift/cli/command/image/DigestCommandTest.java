@@ -155,7 +155,9 @@ class DigestCommandTest extends WithTransfers {
     importing(bad);
 
     assertEnded(
-        run("image rollback golden:3"), 0, "golden:1 has the same digest, and is withdrawn too");
+        run("image rollback golden:3"),
+        0,
+        "golden:1 and golden:3 are the same build, so both are withdrawn");
   }
 
   @Test

@@ -1,15 +1,15 @@
 package io.sealift.coordinator.decision.consequence;
 
-import io.sealift.coordinator.state.ImageNameRecord;
-import io.sealift.model.KeyReference;
-import io.sealift.coordinator.state.ImageNameId;
 import io.sealift.coordinator.policy.KeyDisplayNames;
 import io.sealift.coordinator.policy.retention.KeyDependents;
 import io.sealift.coordinator.state.Hold;
 import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.ImageNameId;
+import io.sealift.coordinator.state.ImageNameRecord;
 import io.sealift.coordinator.state.Operation;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.cluster.ClusterState;
+import io.sealift.model.KeyReference;
 import io.sealift.model.ShortList;
 import io.sealift.protocol.api.Consequence;
 import io.sealift.protocol.api.Consequence.Kind;
@@ -57,7 +57,12 @@ record KeyConsequences(ClusterState state, KeyDescription key, Instant now) {
   private Consequence unusable() {
     List<String> rules =
         state.names().withRules().stream()
-            .filter(name -> ImageNameRecord.of(state, name).rule().orElseThrow().keyIn(key.region()).equals(KeyReference.of(key.keyId())))
+            .filter(name ->
+                ImageNameRecord.of(state, name)
+                    .rule()
+                    .orElseThrow()
+                    .keyIn(key.region())
+                    .equals(KeyReference.of(key.keyId())))
             .map(ImageNameId::name)
             .toList();
     List<String> data = data(dependents().images(), dependents().snapshotsWithoutImage());
@@ -68,7 +73,10 @@ record KeyConsequences(ClusterState state, KeyDescription key, Instant now) {
             .formatted(
                 name(),
                 data.isEmpty() ? "" : ", so nobody can read " + ShortList.of(data) + " there",
-                rules.isEmpty() ? "" : "; the rules of %s cannot copy to that region".formatted(ShortList.of(rules)), vmDisks("do not start")));
+                rules.isEmpty()
+                    ? ""
+                    : "; the rules of %s cannot copy to that region".formatted(ShortList.of(rules)),
+                vmDisks("do not start")));
   }
 
   private Consequence deleted(Operation.KeyChange change) {
