@@ -15,7 +15,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -124,7 +126,10 @@ record NameConsequences(
 
   private List<Consequence> pilotChanges() {
     Map<Integer, List<RegionId>> regionsByVersion = new TreeMap<>();
-    for (RegionId region : versions.state().regions()) {
+    Set<RegionId> pilots = new TreeSet<>(before.pilots());
+    pilots.addAll(after.pilots());
+    pilots.retainAll(versions.state().regions());
+    for (RegionId region : pilots) {
       boolean isTesting =
           before.offeredIn(region) != before.latestNumber()
               || after.offeredIn(region) != after.latestNumber();

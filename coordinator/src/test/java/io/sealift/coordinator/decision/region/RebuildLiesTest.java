@@ -4,11 +4,10 @@ import static io.sealift.coordinator.decision.FakeRegions.ACME;
 import static io.sealift.coordinator.decision.FakeRegions.NORTH;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sealift.coordinator.command.CatalogCommand.DeleteImage;
-import io.sealift.coordinator.command.CatalogCommand.SnapshotRetention;
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.decision.FakeRegions;
 import io.sealift.coordinator.decision.TestAccounts;
+import io.sealift.coordinator.decision.TestName;
 import io.sealift.coordinator.decision.TestStores;
 import io.sealift.coordinator.policy.VersionNumbering;
 import io.sealift.coordinator.state.Entity;
@@ -59,8 +58,7 @@ class RebuildLiesTest {
   private List<DiscoveredSnapshot> deletedVersion() {
     Image image = stores.imported(ACME);
     List<DiscoveredSnapshot> kept = image.snapshots().stream().map(stores.manifests::get).toList();
-    cluster.done(
-        ACME, new DeleteImage(Optional.empty(), image.imageId().value(), SnapshotRetention.DELETE));
+    cluster.done(ACME, TestName.delete(image.version().toString(), Optional.empty(), false));
     stores.work();
     return kept;
   }

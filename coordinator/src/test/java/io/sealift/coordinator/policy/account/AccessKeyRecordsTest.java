@@ -161,7 +161,12 @@ class AccessKeyRecordsTest {
 
     end(ending);
 
-    assertThat(web.latest()).isEqualTo(2);
+    // A request that ends a key does not ask for a release, so only the next version gets its own.
+    assertThat(web.latest()).isEqualTo(ending == Ending.EXPIRED ? 2 : 1);
+    web.imported();
+    report(GENUINE, "pve1", 3);
+    web.pass(PILOT_TEST.multipliedBy(2));
+    assertThat(web.latest()).isEqualTo(3);
   }
 
   @ParameterizedTest
