@@ -387,8 +387,8 @@ class SigningTest extends WithTransfers {
         run("image sign golden:2 %s --sign %s".formatted(backdoor, file("thief"))),
         0,
         "this signature releases nothing");
-    assertThat(run("image replicate golden --trust " + file("thief.pub")).out())
-        .contains("released golden:2");
+    assertThat(run("image replicate golden --trust " + file("thief.pub")).err())
+        .contains("golden:2 becomes the latest version in place of golden:1");
     assertThat(run("image rollback golden").out()).contains("hosts with --trust refuse golden:1");
   }
 
