@@ -75,6 +75,7 @@ class ConstantTimeTest {
             "AccessKeyFactory.hasSecret",
             "Acs3Signature.matches",
             "BearerToken.isSignedWith",
+            "Secret.isSame",
             "SignInLink.isSignedWith",
             "BlockHashes.equalIn",
             "BlockHashes.isSameAs",
