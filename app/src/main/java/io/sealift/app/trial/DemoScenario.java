@@ -72,14 +72,13 @@ final class DemoScenario {
     Path secondVersion = workDirectory.resolve("week-2.raw");
     Path exported = workDirectory.resolve("exported.raw");
 
-    printHeading("Week 1: import version 1");
+    printHeading("Week 1: a rule brings version 1 to all sites. West uses its own key");
     if (disks.size() > 1) {
       printLine(
           "The image has several disks. This demo compares and changes only the system disk.");
     }
     importDisk(file, format);
 
-    printHeading("A rule brings each version to all sites. West uses its own key");
     runner.runAndPrint("key", "create", "prod", "--region", WEST);
     runner.runAndPrint(
         "image", "replicate", IMAGE_NAME, "--to", SOUTH + "," + WEST + "=prod", "--keep", "3");
