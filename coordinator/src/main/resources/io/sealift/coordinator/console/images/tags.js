@@ -7,7 +7,10 @@ import { Asking, merged, useInput } from '../parts/dialog.js';
 
 const MOST_TAGS = 20;
 
-export const Tags = ({ tags }) => html`<ul class="tags">${Object.entries(tags).map(([key, value]) => html`<li key=${key}>${key}${value && `: ${value}`}</li>`)}</ul>`;
+/** The API returns tags in no fixed order. */
+const rowsOf = (tags) => Object.entries(tags).sort(([a], [b]) => a.localeCompare(b));
+
+export const Tags = ({ tags }) => html`<ul class="tags">${rowsOf(tags).map(([key, value]) => html`<li key=${key}>${key}${value && `: ${value}`}</li>`)}</ul>`;
 
 /** Converts rows of key and value for the API. Skips rows without a key. */
 export const tagsOf = (rows) => Object.fromEntries(rows.filter(([key]) => key.trim()).map(([key, value]) => [key.trim(), value.trim()]));
@@ -31,7 +34,7 @@ const factsOf = ({ tags }) => Object.fromEntries(Object.entries(tags).map(([key,
 
 export function EditTags({ image, onClose, onDone }) {
   const path = '/v1/images/' + encodeURIComponent(image.imageId);
-  const [{ rows }, change, edited] = useInput({ seen: image, load: () => api.get(path), revision: ({ tagsRevision }) => tagsRevision, facts: factsOf }, ({ tags }) => ({ rows: Object.entries(tags) }), mergeTags);
+  const [{ rows }, change, edited] = useInput({ seen: image, load: () => api.get(path), revision: ({ tagsRevision }) => tagsRevision, facts: factsOf }, ({ tags }) => ({ rows: rowsOf(tags) }), mergeTags);
   return html`<${Asking} title=${t('image.tags')} go=${t('save')} ready request=${{ path: path + '/tags', body: { tags: tagsOf(rows) } }} edited=${edited} onClose=${onClose} onDone=${onDone}>
     <${TagFields} label=${t('images.tags')} hint=${t('image.tags.hint')} rows=${rows} onRows=${(next) => change({ rows: next })} /><//>`;
 }

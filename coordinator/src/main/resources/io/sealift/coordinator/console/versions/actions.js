@@ -24,10 +24,14 @@ export function useActions(accountId, onChanged) {
   const [open, setOpen] = useState(null);
   const [said, setSaid] = useState(null);
   const [failure, setFailure] = useState(null);
-  const done = (message) => {
-    setOpen(null);
+  // An action without a dialog only reports, because the user may have opened another one meanwhile.
+  const report = (message) => {
     setSaid(message);
     onChanged();
+  };
+  const done = (message) => {
+    setOpen(null);
+    report(message);
   };
   const act = async (action, named, version, more) => {
     setSaid(null);
@@ -36,7 +40,7 @@ export function useActions(accountId, onChanged) {
     try {
       if (action === 'pin' || action === 'unpin') {
         await perform({ title: t(`version.${action}.of`, { name }), go: t('version.' + action), request: { path: '/v1/versions/' + action, body: { image: name } },
-          onDone: () => done({ text: `version.${action}.done`, name }) });
+          onDone: () => report({ text: `version.${action}.done`, name }) });
       } else if (action === 'copy') {
         const { image } = await api.get('/v1/lookup', { image: `${named.owner}/${name}` });
         setOpen({ action, sources: [{ ...image, isShared: named.owner !== accountId }] });

@@ -109,7 +109,9 @@ class ConsequencesConsoleIT {
     assertThat(dialog(user)).containsText("shop:2 becomes the latest version in place of shop:1");
     assertThat(dialog(user)).containsText("the rule of shop copies shop:2 to north, west");
     user.examine("consequences-copy");
-    importVersion("shop");
+
+    // Its release would change the list once more.
+    importVersion("shop", "--wait");
     user.confirm();
 
     assertThat(dialog(user)).containsText("the consequences have changed");
