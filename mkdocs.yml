@@ -19,7 +19,6 @@ nav:
   - Overview: README.md
   - All pages: docs/README.md
   - Getting started:
-      - docs/guides/requirements.md
       - docs/reference/limitations.md
       - docs/guides/install.md
       - docs/guides/how-it-works.md
@@ -47,7 +46,6 @@ nav:
       - docs/guides/troubleshooting.md
       - docs/guides/recover.md
       - docs/guides/upgrade.md
-      - docs/guides/uninstall.md
   - Integrations:
       - docs/guides/containers.md
       - docs/guides/own-kafka.md
@@ -64,7 +62,6 @@ nav:
       - docs/reference/compatibility.md
       - docs/reference/containers.md
       - docs/reference/configuration.md
-      - docs/reference/services.md
       - docs/reference/diagnosis.md
       - docs/reference/kafka.md
       - docs/reference/metrics.md
@@ -72,7 +69,6 @@ nav:
       - docs/reference/operations.md
       - docs/reference/rest-api.md
       - docs/reference/rest-operations.md
-      - docs/reference/deployment.md
       - docs/reference/image-server.md
   - Development:
       - CONTRIBUTING.md

@@ -47,7 +47,7 @@ class TransferMemoryBudgetTest {
   }
 
   /**
-   * See {@code docs/reference/deployment.md}. The agents of {@code compose.yaml} have the first
+   * See {@code docs/guides/install.md}. The agents of {@code compose.yaml} have the first
    * size.
    */
   @ParameterizedTest

@@ -242,7 +242,7 @@ class TransportSecurityIT {
         String.join(
                 "\n",
                 PageCommands.of(
-                    Path.of("../../docs/reference/deployment.md"), "Behind a reverse proxy"))
+                    Path.of("../../docs/guides/install.md"), "Behind a reverse proxy"))
             .replace("/etc/nginx/sealift", kafka.certificates(Principals.COORDINATOR).toString())
             .replace(
                 "north.example:8080",

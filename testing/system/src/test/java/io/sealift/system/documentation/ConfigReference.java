@@ -16,7 +16,7 @@ public final class ConfigReference {
       - The file is a Java properties file in UTF-8: `key = value`. `#` starts a comment.
       - The variable of `agent.slots` is `SEALIFT_AGENT_SLOTS`. Dots and hyphens become underscores.
       - You can put the value of any setting into its own file. `<key>.file` names that file.
-      - The configuration file must not contain secrets. Name the secret's file, or set the variable.
+      - Keep a secret in such a file or in its variable. If the configuration file contains one, keep that file private.
 
       A process does not start with an unknown or repeated key, or with a value out of range. The same holds for unknown
       variables that begin like its own settings (`SEALIFT_AGENT_`). It prints all problems together.

@@ -7,10 +7,9 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the commands of docs/guides/install.md and uninstall.md on a system without Java. */
+/** Runs the commands of docs/guides/install.md on a system without Java. */
 class InstallIT {
   private static final Path PAGE = Path.of("../../docs/guides/install.md");
-  private static final Path UNINSTALL_PAGE = PAGE.resolveSibling("uninstall.md");
   private static final String PACKAGE = "sealift_*.deb";
 
   @TempDir private Path directory;
@@ -41,7 +40,7 @@ class InstallIT {
     commands.add("if grep -i exception up.log; then exit 1; fi");
     commands.add("kill $!; wait $! || true");
     for (String removal : removals) {
-      commands.addAll(PageCommands.of(UNINSTALL_PAGE, removal));
+      commands.addAll(PageCommands.of(PAGE, removal));
     }
     commands.add(
         "if find /etc /usr /var/lib ~/sealift ~/.config ~/.cache -iname '*sealift*' 2>/dev/null |"
