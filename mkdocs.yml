@@ -44,7 +44,6 @@ nav:
       - docs/guides/backup.md
       - docs/guides/high-availability.md
       - docs/guides/troubleshooting.md
-      - docs/guides/recover.md
       - docs/guides/upgrade.md
   - Integrations:
       - docs/guides/containers.md
@@ -62,7 +61,6 @@ nav:
       - docs/reference/compatibility.md
       - docs/reference/containers.md
       - docs/reference/configuration.md
-      - docs/reference/diagnosis.md
       - docs/reference/kafka.md
       - docs/reference/metrics.md
       - docs/reference/mixed-releases.md
@@ -87,6 +85,7 @@ nav:
       - docs/dev/agent-http.md
       - docs/dev/container-images.md
       - docs/dev/restore.md
+      - docs/dev/failures.md
       - docs/dev/templates.md
       - docs/dev/imports.md
       - docs/dev/access.md

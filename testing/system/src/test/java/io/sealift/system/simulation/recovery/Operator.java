@@ -24,7 +24,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * Follows docs/guides/backup.md and recover.md. Each method blocks the test's thread, and throws an
+ * Follows the guides to backups and failures. Each method blocks the test's thread, and throws an
  * {@link IOException} if the head office refuses or stays unreachable.
  */
 public final class Operator {
