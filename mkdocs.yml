@@ -54,10 +54,8 @@ nav:
   - Reference:
       - docs/reference/alerts.md
       - docs/reference/ecs-api.md
-      - docs/reference/api-compatibility.md
       - docs/reference/audit-and-traces.md
       - docs/reference/commands.md
-      - docs/reference/command-line.md
       - docs/reference/compatibility.md
       - docs/reference/containers.md
       - docs/reference/configuration.md
@@ -65,9 +63,7 @@ nav:
       - docs/reference/metrics.md
       - docs/reference/mixed-releases.md
       - docs/reference/operations.md
-      - docs/reference/rest-api.md
       - docs/reference/rest-operations.md
-      - docs/reference/image-server.md
   - Development:
       - CONTRIBUTING.md
       - ARCHITECTURE.md
@@ -82,6 +78,7 @@ nav:
       - docs/dev/formats.md
       - docs/dev/transfer.md
       - docs/dev/storage.md
+      - docs/dev/rest-api.md
       - docs/dev/agent-http.md
       - docs/dev/container-images.md
       - docs/dev/restore.md

@@ -52,8 +52,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The HTTP server that docs/reference/rest-api.md describes. It speaks HTTP/1.1, with TLS if it has
- * a certificate. It accepts neither compressed nor multipart bodies. {@link #start} and {@link
+ * The HTTP server that docs/dev/rest-api.md describes. It speaks HTTP/1.1, with TLS if it has a
+ * certificate. It accepts neither compressed nor multipart bodies. {@link #start} and {@link
  * #close} block, so they must not run on an event loop.
  */
 public final class ApiServer implements AutoCloseable {

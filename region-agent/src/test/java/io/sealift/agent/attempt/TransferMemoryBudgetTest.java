@@ -46,10 +46,7 @@ class TransferMemoryBudgetTest {
         .isLessThanOrEqualTo(heap * MIB * 15 / 16);
   }
 
-  /**
-   * See {@code docs/guides/install.md}. The agents of {@code compose.yaml} have the first
-   * size.
-   */
+  /** See {@code docs/guides/install.md}. The agents of {@code compose.yaml} have the first size. */
   @ParameterizedTest
   @CsvSource({"192, 2", "224, 3", "256, 4", "640, 16"})
   void theDocumentedHeapSufficesWithTheSerialCollector(long xmx, int slots) {

@@ -1,6 +1,6 @@
 /**
- * The resources of the REST API, one class each, as docs/reference/rest-api.md describes them.
- * Contains no HTTP handling.
+ * The resources of the REST API, one class each, as docs/dev/rest-api.md describes them. Contains
+ * no HTTP handling.
  */
 @NullMarked
 package io.sealift.coordinator.api.rest;

@@ -8,31 +8,14 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Generates the reference page of the actions from their declarations. */
+/** Generates the list of the actions from their declarations. */
 public final class CompatibilityPage {
-  private static final String HEAD =
-      """
-      # Alibaba Cloud ECS, KMS and ROS: actions and parameters
-
-      Generated from the registered actions.
-
-      - *Required* and *optional* parameters work as documented by Alibaba Cloud.
-      - *Added* parameters are optional, and [only Sealift has them](ecs-api.md#differences-and-details).
-      - *Ignored* parameters change nothing. The reason is in parentheses.
-      - *Refused* parameters cause the error that follows them.
-      - All other parameters cause 400 `UnsupportedParameter`.
-      - An empty value means that the parameter is absent.
-
-      All actions ignore `OwnerId`, `OwnerAccount`, `ResourceOwnerId` and `ResourceOwnerAccount`.
-      They also ignore a `RegionId` that they do not need.
-      """;
-
   private CompatibilityPage() {}
 
   public static String write(RpcActionRegistry actions) {
-    StringBuilder page = new StringBuilder(HEAD);
+    StringBuilder page = new StringBuilder();
     for (AlibabaProduct product : AlibabaProduct.values()) {
-      page.append("\n## %s %s%n".formatted(product.title(), product.version()));
+      page.append("\n### %s %s%n".formatted(product.title(), product.version()));
       List<ActionSpec> specs =
           actions.all().stream()
               .filter(spec -> spec.product() == product)
@@ -44,7 +27,7 @@ public final class CompatibilityPage {
   }
 
   private static String section(ActionSpec spec) {
-    StringBuilder section = new StringBuilder("\n### %s%n%n".formatted(spec.name()));
+    StringBuilder section = new StringBuilder("\n#### %s%n%n".formatted(spec.name()));
     line(section, "required", spec, rule -> isHonoured(rule, Optionality.REQUIRED));
     line(
         section,

@@ -241,8 +241,7 @@ class TransportSecurityIT {
     String server =
         String.join(
                 "\n",
-                PageCommands.of(
-                    Path.of("../../docs/guides/install.md"), "Behind a reverse proxy"))
+                PageCommands.of(Path.of("../../docs/guides/install.md"), "Behind a reverse proxy"))
             .replace("/etc/nginx/sealift", kafka.certificates(Principals.COORDINATOR).toString())
             .replace(
                 "north.example:8080",

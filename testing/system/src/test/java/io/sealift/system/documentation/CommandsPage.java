@@ -16,7 +16,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
-/** Writes the reference page of all commands, from the declarations that {@code --help} shows. */
+/** Writes the list of all commands, from the declarations that {@code --help} shows. */
 final class CommandsPage {
   /** An option that this many commands have with the same meaning is explained only once. */
   private static final int COMMON = 15;
@@ -37,13 +37,6 @@ final class CommandsPage {
             .toList();
 
     return """
-    # Commands
-
-    <!-- Generated from the declarations in the code; do not edit. -->
-
-    `sealift help COMMAND` shows the same text with examples, and each command accepts `--help`.
-    [The command line](command-line.md) explains how a command finds its cluster and its region.
-
     | command | purpose |
     |---|---|
     %s

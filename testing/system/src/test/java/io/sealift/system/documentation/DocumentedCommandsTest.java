@@ -41,12 +41,9 @@ class DocumentedCommandsTest {
     List<String> problems = new ArrayList<>();
     int commands = 0;
     for (Path page : MarkdownTest.pages()) {
-      if (page.endsWith("reference/commands.md")) {
-        continue; // It has the parser's own synopses, which are no commands.
-      }
-      Matcher code =
-          PageCommands.CODE.matcher(
-              IN_CONTAINER.matcher(Files.readString(page)).replaceAll("sealift "));
+      // The list of commands has the parser's own synopses, which are no commands.
+      String text = Files.readString(page).replaceAll("(?s)<!-- Generated: commands -->.*", "");
+      Matcher code = PageCommands.CODE.matcher(IN_CONTAINER.matcher(text).replaceAll("sealift "));
       while (code.find()) {
         boolean isBlock = code.group(1) != null;
         Matcher command =

@@ -24,8 +24,7 @@ class MarkdownTest {
   private static final Pattern LINK =
       Pattern.compile("(?m)(?:]\\(|^\\[[^]]+]: )(?!https?:)([^)#\\s]*)#?([^)\\s]*)");
 
-  private static final List<String> GENERATED =
-      List.of("api-compatibility.md", "commands.md", "configuration.md", "metrics.md");
+  private static final List<String> GENERATED = List.of("configuration.md", "metrics.md");
   private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.+)$");
 
   @Test
@@ -71,7 +70,8 @@ class MarkdownTest {
     for (Path page : pages()) {
       String text = Files.readString(page);
       if (!GENERATED.contains(String.valueOf(page.getFileName()))) {
-        assertThat(text.replaceAll("(?ms)^```.*?^```$", "").lines())
+        assertThat(
+                text.replaceAll("(?ms)^```.*?^```$|^<!-- Generated: .*?^<!-- End -->", "").lines())
             .as(page.toString())
             .filteredOn(line -> !line.matches("\\|.*|`[^`]+`\\.?|!\\[.*|\\[[^]]+]: .*"))
             .filteredOn(line -> line.length() > 120)

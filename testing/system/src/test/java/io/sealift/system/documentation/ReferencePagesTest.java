@@ -56,12 +56,13 @@ class ReferencePagesTest {
 
   @Test
   void theApiCompatibilityPageIsUpToDate() throws IOException {
-    isUpToDate("reference/api-compatibility.md", CompatibilityPage.write(RegisteredActions.all()));
+    partIsUpToDate(
+        "reference/ecs-api.md", "actions", CompatibilityPage.write(RegisteredActions.all()));
   }
 
   @Test
   void theCommandsPageIsUpToDate() throws IOException {
-    isUpToDate("reference/commands.md", CommandsPage.write());
+    partIsUpToDate("reference/commands.md", "commands", CommandsPage.write());
   }
 
   @Test
@@ -90,6 +91,16 @@ class ReferencePagesTest {
       Files.writeString(page, text.replace(before, shown));
     }
     assertThat(Files.readString(page)).contains("```java\n" + shown + "\n```");
+  }
+
+  /** Checks the text between the two comments that mark a generated part of a page. */
+  private static void partIsUpToDate(String name, String part, String text) throws IOException {
+    String page = Files.readString(DOCS.resolve(name));
+    String marker = "<!-- Generated: %s -->".formatted(part);
+    assertThat(page).containsOnlyOnce(marker);
+    int begin = page.indexOf(marker) + marker.length();
+    String rest = page.substring(page.indexOf("<!-- End -->", begin));
+    isUpToDate(name, page.substring(0, begin) + "\n\n" + text.strip() + "\n\n" + rest);
   }
 
   private static void isUpToDate(String name, String page) throws IOException {

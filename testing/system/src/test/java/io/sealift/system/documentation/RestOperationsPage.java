@@ -15,8 +15,8 @@ final class RestOperationsPage {
 
       <!-- Generated from the OpenAPI document; do not edit. -->
 
-      [REST API](rest-api.md) explains signatures, errors and dry runs. The OpenAPI document, which each coordinator
-      serves at `/v1/openapi.json`, has the parameters and fields of each operation under its id.
+      [APIs](../guides/clients.md#rest) explains tokens, errors and dry runs. The OpenAPI document, which each
+      coordinator serves at `/v1/openapi.json`, has the parameters and fields of each operation under its id.
       """;
 
   private RestOperationsPage() {}

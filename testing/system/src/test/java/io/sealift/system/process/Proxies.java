@@ -93,8 +93,7 @@ shutdown_lifetime 0 seconds
     String recipe =
         String.join(
                 "\n",
-                PageCommands.of(
-                    Path.of("../../docs/guides/install.md"), "Behind a reverse proxy"))
+                PageCommands.of(Path.of("../../docs/guides/install.md"), "Behind a reverse proxy"))
             .replace("/etc/nginx/sealift", directory.toString())
             .replace(
                 "north.example:8080", SiteNetwork.SERVER_ADDRESS + "; proxy_ssl_name localhost");
