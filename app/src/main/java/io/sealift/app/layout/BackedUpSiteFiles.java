@@ -1,6 +1,7 @@
 package io.sealift.app.layout;
 
 import io.sealift.coordinator.CoordinatorSettings;
+import io.sealift.coordinator.account.CoordinatorDataDirectory;
 import io.sealift.coordinator.backup.HeadOfficeBackupSource;
 import io.sealift.coordinator.certificate.CertificateAuthoritySettings;
 import io.sealift.operations.backup.BackupContents;
@@ -108,15 +109,16 @@ public record BackedUpSiteFiles(Map<String, MachineLayout> sites, Optional<Path>
   }
 
   /**
-   * Reads the files of a certificate directory, keyed by their name in the backup. Skips lock files
-   * and half-written files.
+   * Reads the files of a certificate directory, keyed by their name in the backup. Skips lock
+   * files, half-written files, and the recovery key of a data directory inside it.
    */
   public static Map<String, byte[]> certificatesIn(Path directory) throws IOException {
     Map<String, byte[]> files = new HashMap<>();
     if (Files.isDirectory(directory)) {
       try (Stream<Path> paths = Files.walk(directory)) {
         for (Path file : paths.filter(Files::isRegularFile).toList()) {
-          if (!String.valueOf(file.getFileName()).matches("\\..*|.*\\.new")) {
+          if (!String.valueOf(file.getFileName()).matches("\\..*|.*\\.new")
+              && !file.endsWith(CoordinatorDataDirectory.SECRET_RECOVERY_FILE)) {
             files.put(TLS_PREFIX + directory.relativize(file), Files.readAllBytes(file));
           }
         }

@@ -14,6 +14,7 @@ import io.sealift.coordinator.backup.JournalSummary;
 import io.sealift.coordinator.backup.JournalTopicClient;
 import io.sealift.coordinator.backup.KeyRingBackupBundler;
 import io.sealift.coordinator.backup.PublicRecoveryKeyFile;
+import io.sealift.coordinator.backup.SecretRecoveryKeyFile;
 import io.sealift.coordinator.engine.BrokerClients;
 import io.sealift.coordinator.engine.JournalHighWaterMark;
 import io.sealift.coordinator.state.Account;
@@ -317,6 +318,7 @@ public record JournalRestorer(
                 || existingKeys.includes(saved.keys().current().fingerprint()))
         .isEmpty()) {
       saved.withCheckedAt(Optional.of(context.now())).write(dataDirectory);
+      new SecretRecoveryKeyFile(dataDirectory).deleteUnlessCurrent();
       context.report().changed(NAME, "restored " + dataDirectory.recoveryFile());
     }
     KeyRingBackupBundler.restore(context.backup().parts(), dataDirectory, context.now());

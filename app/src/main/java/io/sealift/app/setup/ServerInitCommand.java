@@ -139,9 +139,10 @@ public final class ServerInitCommand extends Subcommand {
     // On a repeated run, keep the saved login's access key: it may be the only copy of a key that
     // has replaced the initial one.
     ClientSettings login = isRepeated ? contexts.withSavedKey(initialLogin, oldUrl) : initialLogin;
+    boolean hadRecoveryKey = server.hasRecoveryKey();
     try (EffectiveUser.Scope root = EffectiveUser.enterRoot()) {
       contexts.save(contexts.nameFor(login), login);
-      finish(new SystemdServices(layout), server, initialLogin, login);
+      finish(new SystemdServices(layout), server, initialLogin, login, hadRecoveryKey);
     }
   }
 
@@ -164,7 +165,8 @@ public final class ServerInitCommand extends Subcommand {
       SystemdServices services,
       ServerSetup server,
       ClientSettings initialLogin,
-      ClientSettings login)
+      ClientSettings login,
+      boolean hadRecoveryKey)
       throws IOException, InterruptedException, CommandFailure {
     String program = spec().root().name();
     Optional<List<String>> startCommands = Optional.empty();
@@ -186,10 +188,13 @@ public final class ServerInitCommand extends Subcommand {
     if (newAuthority) {
       commandOutput.line("The authority is new. Join each other site again, with --force.");
     }
-    // Create the recovery key last: it is shown only once, so a later failure would lose it.
-    Optional<String> recoveryKey;
+    Optional<String> recoveryKey = Optional.empty();
     try (EffectiveUser.Scope owner = server.layout().actAsServices()) {
-      recoveryKey = server.createRecoveryKey(newRecoveryKey).map(RecoveryKey::text);
+      if (newRecoveryKey) {
+        recoveryKey = Optional.of(server.replaceRecoveryKey().text());
+      } else if (!hadRecoveryKey) {
+        recoveryKey = server.firstRecoveryKey().map(RecoveryKey::text);
+      }
     }
     commandOutput.result(
         new SetUp(region, server.url(), services.canStart(), startCommands, recoveryKey));

@@ -10,7 +10,7 @@ import io.sealift.cli.terminal.CommandOutput;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ShellQuoting;
 import io.sealift.coordinator.account.CoordinatorDataDirectory;
-import io.sealift.coordinator.backup.PublicRecoveryKeyFile;
+import io.sealift.coordinator.backup.SecretRecoveryKeyFile;
 import io.sealift.coordinator.certificate.CertificateAuthoritySettings;
 import io.sealift.model.AgentId;
 import io.sealift.model.IdFormat;
@@ -275,32 +275,36 @@ public record ServerSetup(
     return new CoordinatorDataDirectory(Path.of(coordinator.get("coordinator.data-directory")));
   }
 
+  /** Whether this machine has ever had a recovery key. The sites would refuse a second one. */
+  public boolean hasRecoveryKey() throws IOException {
+    return Files.exists(dataDirectory().recoveryFile()) || Files.exists(pinnedKey().directory());
+  }
+
   /**
-   * Generates a recovery key, and saves only its public half. The caller must show the returned key
-   * to the user at once.
-   *
-   * @param replace whether to replace an existing key. If false, and this machine has ever had a
-   *     recovery key, returns empty, because the sites would refuse a new key
+   * Returns the key of a cluster that had none, for the command to print. Creates the key if the
+   * coordinator has not done so yet.
    */
-  public Optional<RecoveryKey> createRecoveryKey(boolean replace) throws IOException {
-    PinnedRecoveryKey pinnedKey =
-        PinnedRecoveryKey.besideRing(Path.of(agent.get(SettingsFile.KEY_RING)));
-    if (!replace
-        && (Files.exists(dataDirectory().recoveryFile()) || Files.exists(pinnedKey.directory()))) {
-      return Optional.empty();
-    }
+  public Optional<RecoveryKey> firstRecoveryKey() throws IOException {
+    SecretRecoveryKeyFile file = new SecretRecoveryKeyFile(dataDirectory());
+    file.createFirst();
+    return file.read();
+  }
+
+  /** Replaces a lost or stolen recovery key, at the coordinator and at this machine's agent. */
+  RecoveryKey replaceRecoveryKey() throws IOException {
     RecoveryKey key = RecoveryKey.generate();
-    if (replace) {
-      pinnedKey.pin(key.publicHalf());
-    }
-    PublicRecoveryKeyFile.of(key).write(dataDirectory());
-    return Optional.of(key);
+    new SecretRecoveryKeyFile(dataDirectory()).replace(key);
+    pinnedKey().pin(key.publicHalf());
+    return key;
+  }
+
+  private PinnedRecoveryKey pinnedKey() throws IOException {
+    return PinnedRecoveryKey.besideRing(Path.of(agent.get(SettingsFile.KEY_RING)));
   }
 
   public static void printRecoveryKey(String key, CommandOutput commandOutput) {
-    commandOutput.line(
-        "Backups are on, and only this recovery key opens them. No machine keeps it,");
-    commandOutput.line("so put it into your password manager now:");
+    commandOutput.line("Backups are on, and only this recovery key opens them. Put it into your");
+    commandOutput.line("password manager. This machine keeps it until you run 'backup check':");
     commandOutput.line("");
     commandOutput.line("  " + key);
     commandOutput.line("");

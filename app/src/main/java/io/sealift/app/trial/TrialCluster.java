@@ -64,6 +64,7 @@ public final class TrialCluster implements AutoCloseable {
   private final DeferredRegionStarter starter;
   private final TrialSiteConfigurer configurer;
   private final Coordinator coordinator;
+  private final boolean hadRecoveryKey;
   private final int loopbackPort;
 
   private TrialCluster(
@@ -80,6 +81,7 @@ public final class TrialCluster implements AutoCloseable {
       configurer = lockAndPlan(environment);
       onLocked.run();
       configurer.save(notices);
+      hadRecoveryKey = configurer.server().hasRecoveryKey();
       if (configurer.hasBroker()) {
         closeOnShutdown(BrokerConfig.of(configurer.server().kafka().read(Map.of())).start());
       }
@@ -240,9 +242,9 @@ public final class TrialCluster implements AutoCloseable {
     return coordinator.administratorKey();
   }
 
-  /** Creates the recovery key, or returns empty if the cluster already has one. */
-  Optional<RecoveryKey> createRecoveryKey() throws IOException {
-    return configurer.server().createRecoveryKey(false);
+  /** Returns the recovery key if this start has created it. */
+  Optional<RecoveryKey> newRecoveryKey() throws IOException {
+    return hadRecoveryKey ? Optional.empty() : configurer.server().firstRecoveryKey();
   }
 
   Path administratorKeyFile() throws IOException {

@@ -136,7 +136,7 @@ public final class UpCommand extends Subcommand {
         new TrialLoginSaver(environment(), layout, hints(), TrialClusterStarter.notices(err()));
     TrialCluster cluster =
         TrialClusterStarter.start(settings, environment(), Optional.of(loginSaver), hints(), err());
-    Optional<String> recoveryKey = cluster.createRecoveryKey().map(RecoveryKey::text);
+    Optional<String> recoveryKey = cluster.newRecoveryKey().map(RecoveryKey::text);
     commandOutput.result(
         new Ready(
             true,

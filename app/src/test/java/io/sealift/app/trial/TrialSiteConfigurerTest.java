@@ -62,7 +62,7 @@ class TrialSiteConfigurerTest {
 
   @Test
   void theFirstSiteHasTheFilesAndSettingsOfServerInit() throws Exception {
-    assertThat(save(B, A).server().createRecoveryKey(false)).isPresent();
+    assertThat(save(B, A).server().firstRecoveryKey()).isPresent();
     Path site = layout().site(B).settings();
     Path server = home.resolve("server");
     List<String> init = new ArrayList<>(List.of("server", "init", "--dir=" + server));

@@ -1,6 +1,7 @@
 package io.sealift.cli.argument;
 
 import io.sealift.client.report.CommandFailure;
+import io.sealift.protocol.api.BackupApi;
 import io.sealift.runtime.privilege.SymlinkSafeFile;
 import io.sealift.security.recovery.RecoveryKey;
 import java.io.IOException;
@@ -35,8 +36,25 @@ public final class RecoveryKeyOption {
     return read(input)
         .orElseThrow(() ->
             CommandFailure.usage(
-                "--recovery-key: is missing; name a file with the key that 'server init' has"
-                    + " printed"));
+                "--recovery-key: is missing; name a file with your copy of the key"));
+  }
+
+  /**
+   * Refuses the coordinator's own file, for a command that makes the coordinator delete it.
+   *
+   * @throws CommandFailure with {@code REFUSED} if the key comes from that file
+   */
+  public void requireCopy(BackupApi.BackupsJson backups) throws IOException, CommandFailure {
+    if (file == null || backups.recoveryKeyFile().isEmpty()) {
+      return;
+    }
+    Path source = file.toString().equals("-") ? Path.of("/dev/stdin") : file;
+    Path original = Path.of(backups.recoveryKeyFile().get());
+    if (Files.exists(source) && Files.exists(original) && Files.isSameFile(source, original)) {
+      throw CommandFailure.refused(
+          "--recovery-key: this command deletes %s; put the key into your password manager, and name a copy from there"
+              .formatted(original));
+    }
   }
 
   /**

@@ -27,12 +27,15 @@ public final class BackupApi {
    * @param recoveryKey the fingerprint of the cluster's recovery key; absent until the cluster has
    *     one
    * @param checkedAt when an administrator first opened the backups with that key
+   * @param recoveryKeyFile the file on the coordinator's machine in which the key waits until it is
+   *     checked
    * @param running whether a backup that an administrator has asked for is still being made
    * @param machines the head office, and then each region that has a key ring
    */
   public record BackupsJson(
       Optional<String> recoveryKey,
       Optional<Instant> checkedAt,
+      Optional<String> recoveryKeyFile,
       boolean running,
       List<MachineBackupJson> machines) {}
 

@@ -11,6 +11,8 @@ import java.util.function.Supplier;
 
 /** The files in a coordinator's data directory. */
 public record CoordinatorDataDirectory(Path directory) {
+  public static final String SECRET_RECOVERY_FILE = "recovery.key";
+
   private static final int MAX_BYTES = 4096;
 
   public Path secretsFile() {
@@ -23,6 +25,11 @@ public record CoordinatorDataDirectory(Path directory) {
 
   public Path recoveryFile() {
     return directory.resolve("recovery.json");
+  }
+
+  /** The file with a new recovery key, until an administrator takes it. It is not backed up. */
+  public Path secretRecoveryFile() {
+    return directory.resolve(SECRET_RECOVERY_FILE);
   }
 
   /** Returns the directory with the backups of the head office and of all key rings. */

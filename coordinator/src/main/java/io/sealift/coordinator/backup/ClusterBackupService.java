@@ -27,6 +27,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -62,6 +63,9 @@ public final class ClusterBackupService implements AutoCloseable {
   /** How long a manually requested backup waits for the sites' key ring backups. */
   private static final Duration KEY_RING_TIMEOUT = Duration.ofSeconds(15);
 
+  /** The time after its start in which a coordinator reads the sites' latest reports. */
+  private static final Duration REPORT_DELAY = Duration.ofSeconds(10);
+
   private static final int MAX_BOOT_IDS = 100;
 
   /**
@@ -76,6 +80,7 @@ public final class ClusterBackupService implements AutoCloseable {
       BiConsumer<RegionId, ViewMessage> sender) {}
 
   private final CoordinatorDataDirectory dataDirectory;
+  private final SecretRecoveryKeyFile secretKeyFile;
   private final ClusterStateReplica replica;
   private final RoleRuntime runtime;
   private final InstantSource monotonicClock;
@@ -97,6 +102,7 @@ public final class ClusterBackupService implements AutoCloseable {
   private Instant requestStartedAt = Instant.MIN;
   private Set<String> localBootIds = Set.of();
   private long ticks;
+  private Optional<Instant> firstRoundAt = Optional.empty();
 
   /**
    * Creates the service without starting it. {@code directory} gets a copy of each backup of the
@@ -109,6 +115,7 @@ public final class ClusterBackupService implements AutoCloseable {
       ClusterStateReplica replica,
       RoleRuntime runtime) {
     this.dataDirectory = dataDirectory;
+    this.secretKeyFile = new SecretRecoveryKeyFile(dataDirectory);
     this.replica = replica;
     this.runtime = runtime;
     this.monotonicClock = runtime.monotonic();
@@ -159,6 +166,7 @@ public final class ClusterBackupService implements AutoCloseable {
   public void runRound(SiteChannel sites) throws InterruptedException {
     BackupClockReadings clock = readClocks();
     roundStartedAt = clock.monotonic();
+    firstRoundAt = firstRoundAt.or(() -> Optional.of(clock.monotonic()));
     boolean isForced = startedRequest == finishedRequest && startedRequest < requestCount.get();
     if (isForced) {
       startedRequest = requestCount.get();
@@ -171,8 +179,11 @@ public final class ClusterBackupService implements AutoCloseable {
         finishRound(result.failed(incomplete.get()), clock, true);
         return;
       }
-      Optional<PublicRecoveryKeyFile> recovery = PublicRecoveryKeyFile.read(dataDirectory);
       Map<SiteBackupSynchronizer, RegionBackupStatus> regions = updateRegions(sites, clock);
+      if (sites.owner().getAsBoolean() && sitesKnowNoKey(regions.values(), clock)) {
+        createFirstKey();
+      }
+      Optional<PublicRecoveryKeyFile> recovery = PublicRecoveryKeyFile.read(dataDirectory);
       if (recovery.isEmpty()) {
         finishRound(BackupRoundResult.withoutKey(List.copyOf(regions.values())), clock, true);
         return;
@@ -187,6 +198,29 @@ public final class ClusterBackupService implements AutoCloseable {
     } finally {
       roundStartedAt = Instant.MAX;
     }
+  }
+
+  /** Synchronized with {@link #changeRecovery}, which can also set the first key. */
+  private synchronized void createFirstKey() throws IOException {
+    secretKeyFile.createFirst();
+  }
+
+  /**
+   * Whether the sites show that the cluster has no recovery key. A missing file does not show it:
+   * the file may be lost, or in the directory of another coordinator, and the sites would refuse a
+   * second key.
+   */
+  private boolean sitesKnowNoKey(
+      Collection<RegionBackupStatus> regions, BackupClockReadings clock) {
+    if (regions.stream()
+        .flatMap(region -> region.report().stream())
+        .anyMatch(report -> report.recoveryKey().isPresent())) {
+      return false;
+    }
+    return regions.stream().allMatch(region -> region.ringId().isEmpty())
+        || (!clock.monotonic().isBefore(firstRoundAt.orElseThrow().plus(REPORT_DELAY))
+            && regions.stream()
+                .anyMatch(region -> region.isOnline() && region.report().isPresent()));
   }
 
   private Map<SiteBackupSynchronizer, RegionBackupStatus> updateRegions(
@@ -331,6 +365,7 @@ public final class ClusterBackupService implements AutoCloseable {
     return new BackupApi.BackupsJson(
         lastResult.recovery().map(file -> file.keys().current().fingerprint()),
         lastResult.recovery().flatMap(PublicRecoveryKeyFile::checkedAt),
+        secretKeyFile.waiting().map(Path::toString),
         isRunning,
         machines);
   }
@@ -390,6 +425,8 @@ public final class ClusterBackupService implements AutoCloseable {
 
   /**
    * Updates the public recovery key's file. {@code change} gets the current content, and may throw.
+   * It must throw unless the caller has the current key, because the head office's copy of that key
+   * is then deleted.
    *
    * @throws RefusedException with {@code CONFLICT} if the file cannot be read or written
    */
@@ -398,6 +435,7 @@ public final class ClusterBackupService implements AutoCloseable {
     try {
       PublicRecoveryKeyFile changed = change.apply(recovery());
       changed.write(dataDirectory);
+      secretKeyFile.delete();
       finishRound(result.withRecovery(Optional.of(changed)), readClocks(), false);
       hasChanges.set(true);
     } catch (IOException e) {

@@ -1,12 +1,15 @@
 package io.sealift.coordinator.backup;
 
 import io.sealift.coordinator.account.CoordinatorDataDirectory;
+import io.sealift.runtime.file.AtomicFile;
 import io.sealift.runtime.file.StateFile;
+import io.sealift.runtime.json.StrictJson;
 import io.sealift.security.recovery.BackupSigner;
 import io.sealift.security.recovery.RecoveryKey;
 import io.sealift.security.recovery.RecoveryKeys;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Optional;
 
@@ -32,6 +35,12 @@ public record PublicRecoveryKeyFile(
   public static Optional<PublicRecoveryKeyFile> read(CoordinatorDataDirectory dataDirectory)
       throws IOException {
     return StateFile.shared(dataDirectory.recoveryFile(), PublicRecoveryKeyFile.class).read();
+  }
+
+  /** Saves the file, unless it exists. */
+  void create(CoordinatorDataDirectory dataDirectory) throws IOException {
+    AtomicFile.createPrivate(
+        dataDirectory.recoveryFile(), new String(StrictJson.bytes(this), StandardCharsets.UTF_8));
   }
 
   /** Saves the file. A running coordinator notices the change within seconds. */

@@ -7,6 +7,7 @@ import io.sealift.protocol.api.BackupApi.MachineBackupJson;
 import io.sealift.protocol.api.Remedy;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
 /** Finds the problems of backups and of the recovery key. Only administrators see them. */
@@ -23,11 +24,13 @@ final class BackupChecks {
    *     can explain why it is unsent
    * @param hasNoOtherLocation whether no backup can leave the head office's machine; this stays a
    *     problem while the next backup is pending
+   * @param hasImages whether the cluster has anything to lose
    */
   static void check(
       BackupApi.BackupsJson backups,
       List<RegionId> remoteSites,
       boolean hasNoOtherLocation,
+      BooleanSupplier hasImages,
       List<ProblemFinding> findings) {
     for (MachineBackupJson machine : backups.machines()) {
 
@@ -35,18 +38,24 @@ final class BackupChecks {
           checkMachine(machine)
               .or(() ->
                   machine.region().isEmpty()
-                      ? checkCluster(machine, remoteSites, hasNoOtherLocation)
+                      ? checkCluster(machine, remoteSites, hasNoOtherLocation, hasImages)
                       : Optional.empty());
       finding
           .map(problem -> machine.region().map(problem::in).orElse(problem))
           .ifPresent(findings::add);
     }
-    if (backups.recoveryKey().isPresent() && backups.checkedAt().isEmpty()) {
-
+    if (backups.recoveryKey().isPresent()
+        && (backups.checkedAt().isEmpty() || backups.recoveryKeyFile().isPresent())) {
       findings.add(
           new ProblemFinding(
                   ProblemCode.RECOVERY_KEY_UNCHECKED, CLUSTER, "The recovery key is unchecked")
-              .detail("Without it, no backup opens.")
+              .detail(
+                  backups
+                      .recoveryKeyFile()
+                      .map(
+                          "Copy it from %s into your password manager. The check deletes that file."
+                              ::formatted)
+                      .orElse("Without it, no backup opens."))
               .warning()
               .remedy(
                   Remedy.of("to check your copy", "backup check", "--recovery-key", "KEYFILE")));
@@ -105,7 +114,10 @@ final class BackupChecks {
    * cause, so they get no problems of their own.
    */
   private static Optional<ProblemFinding> checkCluster(
-      MachineBackupJson headOffice, List<RegionId> remoteSites, boolean hasNoOtherLocation) {
+      MachineBackupJson headOffice,
+      List<RegionId> remoteSites,
+      boolean hasNoOtherLocation,
+      BooleanSupplier hasImages) {
     if (headOffice.state().is(BackupState.UNSENT)) {
       ProblemFinding unsent = finding(ProblemCode.BACKUP_LOCAL, headOffice, "is not sent");
 
@@ -123,13 +135,14 @@ final class BackupChecks {
               .warning());
     }
     if (headOffice.state().is(BackupState.OFF)) {
-
-      return Optional.of(
+      ProblemFinding missing =
           new ProblemFinding(
                   ProblemCode.RECOVERY_KEY_MISSING, CLUSTER, "The cluster makes no backups")
-              .detail("It has no recovery key.")
-              .warning()
-              .remedy(Remedy.of("to create one", "backup new-key")));
+              .detail(
+                  "This coordinator has no recovery key. If the cluster has one, copy recovery.json"
+                      + " from another coordinator, or restore a backup.")
+              .remedy(Remedy.of("otherwise, to create one", "backup new-key"));
+      return Optional.of(hasImages.getAsBoolean() ? missing : missing.warning());
     }
     return Optional.empty();
   }

@@ -10,6 +10,7 @@ import io.sealift.coordinator.policy.routing.Reachability;
 import io.sealift.coordinator.query.ClusterStateReplica;
 import io.sealift.coordinator.query.IncrementalRuleScanner;
 import io.sealift.coordinator.query.RegionReader;
+import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Webhook;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.api.Problem;
@@ -170,7 +171,11 @@ public final class ProblemMonitor implements AutoCloseable {
             ? replica.regions().stream().filter(region -> !local.backups().isLocal(region)).toList()
             : List.of();
     BackupChecks.check(
-        local.backups().status(), remoteSites, local.backups().lacksOffMachineStorage(), findings);
+        local.backups().status(),
+        remoteSites,
+        local.backups().lacksOffMachineStorage(),
+        () -> replica.read(state -> !state.all(Image.class, Image.KIND).isEmpty()),
+        findings);
     ClusterChecks.checkCertificates(local.certificates(), now, findings);
     local.health().check(now, findings);
     return findings;

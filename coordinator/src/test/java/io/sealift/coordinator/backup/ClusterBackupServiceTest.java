@@ -374,6 +374,32 @@ class ClusterBackupServiceTest {
   }
 
   @Test
+  void aClusterWithoutAKeyCreatesOneOnceASiteHasShownThatItKnowsNone() throws Exception {
+    CoordinatorDataDirectory files = new CoordinatorDataDirectory(home);
+    Files.delete(files.recoveryFile());
+    restart(Optional.empty());
+    branch.pin = Optional.empty();
+    rounds(1);
+    assertThat(files.recoveryFile()).doesNotExist();
+
+    rounds(6);
+
+    assertAll(BackupState.SAFE);
+    assertThat(new SecretRecoveryKeyFile(files).read().map(one -> one.publicHalf().fingerprint()))
+        .isPresent()
+        .isEqualTo(branch.pin);
+  }
+
+  @Test
+  void aCoordinatorThatLacksTheSitesKeyCreatesNoSecondOneAndNeedsAPerson() throws Exception {
+    Files.delete(new CoordinatorDataDirectory(home).recoveryFile());
+    restart(Optional.empty());
+    rounds(6);
+
+    assertThat(problems()).containsExactly("RECOVERY_KEY_MISSING cluster");
+  }
+
+  @Test
   void aSiteOnTheSameMachineProtectsNothing() throws Exception {
     branch.bootId = BootId.CURRENT;
     rounds(3);

@@ -24,7 +24,8 @@ public final class BackupProblems {
   /** Returns the warnings, too. */
   public static List<Problem> all(ClusterBackupService backups) {
     List<ProblemFinding> found = new ArrayList<>();
-    BackupChecks.check(backups.status(), List.of(), backups.lacksOffMachineStorage(), found);
+    BackupChecks.check(
+        backups.status(), List.of(), backups.lacksOffMachineStorage(), () -> true, found);
     return found.stream()
         .map(finding -> finding.since(Instant.EPOCH).seenBy(CallerIdentity.ANONYMOUS, List.of()))
         .toList();

@@ -297,7 +297,7 @@ final class ProblemsTest extends ProblemsFixture {
         .containsExactly(
             "RESTORE_UNCONFIRMED NEEDS_PERSON",
             "RESTORE_COMPARING WARNING",
-            "RECOVERY_KEY_MISSING WARNING");
+            "RECOVERY_KEY_UNCHECKED WARNING");
     assertThat(listed(ALICE_KEY)).isEmpty();
   }
 

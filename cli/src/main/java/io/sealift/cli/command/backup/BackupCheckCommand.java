@@ -35,7 +35,7 @@ import picocli.CommandLine.Mixin;
     name = "check",
     description = {
       "Check that your recovery key opens the last backup of each machine.",
-      "The key stays on this machine, and no backup changes.",
+      "The key is not sent, and no backup changes. The head office then deletes its copy.",
       "Administrators only."
     })
 public final class BackupCheckCommand extends ClientCommand {
@@ -54,6 +54,7 @@ public final class BackupCheckCommand extends ClientCommand {
   @Override
   protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
     RecoveryKey key = recoveryKey.require(input());
+    recoveryKey.requireCopy(client.call(BackupApi.GET_BACKUPS));
     // Wait for machines that have no backup yet, because users run this command right after the
     // setup.
     BackupApi.BackupsJson status =
@@ -90,6 +91,9 @@ public final class BackupCheckCommand extends ClientCommand {
           .with(Remedy.of("to make new ones", "backup create"));
     }
     client.call(BackupApi.NOTE_RECOVERY_KEY_CHECK, new BackupApi.RecoveryKeyProof(key.proof()));
+    status
+        .recoveryKeyFile()
+        .ifPresent(file -> commandOutput.line("The head office has deleted %s.".formatted(file)));
     commandOutput.line("It opens all of them. Keep it away from the cluster.");
   }
 

@@ -24,7 +24,7 @@ import picocli.CommandLine.Mixin;
 @Command(
     name = "new-key",
     description = {
-      "Replace the recovery key, or create the first one.",
+      "Replace the recovery key.",
       "Name the present key with --recovery-key. It signs the new one, so the sites need no"
           + " command.",
       "Administrators only."
@@ -35,6 +35,13 @@ public final class BackupNewKeyCommand extends ClientCommand {
   @Override
   protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
     Optional<RecoveryKey> oldKey = recoveryKey.read(input());
+    BackupApi.BackupsJson backups = client.call(BackupApi.GET_BACKUPS);
+    recoveryKey.requireCopy(backups);
+    if (oldKey.isEmpty() && backups.recoveryKeyFile().isPresent()) {
+      throw CommandFailure.refused(
+          "the cluster has a recovery key: take it from %s at the head office"
+              .formatted(backups.recoveryKeyFile().get()));
+    }
     if (oldKey.isEmpty() && client.call(BackupApi.LIST_BACKUP_FILES).recoveryKeys().isPresent()) {
       throw CommandFailure.refused("the cluster has a recovery key: name it with --recovery-key")
           .with(

@@ -114,7 +114,7 @@ public record BackupsResource(ClusterBackupService backups) {
 
   /**
    * Records that an administrator has opened the backups with the recovery key. This clears the
-   * warning that the key is untested.
+   * warning that the key is untested, and deletes the coordinator's file with the key.
    */
   private CompletionStage<Response> noteRecoveryKeyCheck(RestCall call) {
     call.requireAdministrator();

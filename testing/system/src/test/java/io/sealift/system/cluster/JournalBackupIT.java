@@ -118,7 +118,7 @@ class JournalBackupIT {
       String image = cluster.client().importImage(NORTH, "web", disk);
       interrupt(kafka, "somebody", true);
 
-      SavedBackup backup = SavedBackup.withNewKey(administrator(cluster), work);
+      SavedBackup backup = SavedBackup.withFirstKey(administrator(cluster), work);
       String series = SealedBackup.read(backup.file()).label().series();
       assertThat(restore(backup).out()).contains("is intact and was kept");
       aKeptJournalGetsANewerRecoveryKeyButNoOlderOne(cluster, dataDirectory, backup);

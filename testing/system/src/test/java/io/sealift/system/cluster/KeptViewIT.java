@@ -108,7 +108,7 @@ class KeptViewIT {
   @Order(2)
   void aRestoreStopsNoHostUntilItIsConfirmed() throws Exception {
     SavedBackup backup =
-        SavedBackup.withNewKey(new Terminal(work, cluster.client().environment()), work);
+        SavedBackup.withFirstKey(new Terminal(work, cluster.client().environment()), work);
     Path later = new TestDisk(65, 1, 1).write(work.resolve("later.raw"));
     cluster.client().output("key", "create", "later", "--region", SOUTH);
     cluster.client().importImage(SOUTH, "later", later, "--key", "later");

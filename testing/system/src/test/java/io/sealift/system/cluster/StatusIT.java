@@ -3,9 +3,11 @@ package io.sealift.system.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import io.sealift.security.recovery.RecoveryKey;
 import io.sealift.system.harness.JvmCluster;
 import io.sealift.system.process.Terminal;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -32,7 +34,7 @@ class StatusIT {
   }
 
   @Test
-  void aStuckRuleFailsStatusUntilItsRemedyIsRunAndAMissingBackupOnlyWarns() throws Exception {
+  void aStuckRuleFailsStatusUntilItsRemedyIsRunAndAWaitingRecoveryKeyOnlyWarns() throws Exception {
     try (JvmCluster cluster = JvmCluster.open(work.resolve("cluster"))) {
       Terminal user = new Terminal(work, cluster.client().environment());
       importWeb(user, 1);
@@ -41,7 +43,8 @@ class StatusIT {
       user.here("key", "disable", "prod");
       importWeb(user, 2);
 
-      Terminal.Ended json = awaitProblems(user, "RULE_STUCK", "RECOVERY_KEY_MISSING");
+      Terminal.Ended json =
+          awaitProblems(user, "RULE_STUCK", "BACKUP_LOCAL", "RECOVERY_KEY_UNCHECKED");
       Terminal.Ended text = user.runHere("status");
 
       JsonNode stuck = json.result().at("/problems/0");
@@ -55,12 +58,22 @@ class StatusIT {
 
       user.here("key", "enable", "prod", "--region", "south");
 
-      assertThat(awaitProblems(user, "RECOVERY_KEY_MISSING").exitCode()).isZero();
+      assertThat(awaitProblems(user, "BACKUP_LOCAL", "RECOVERY_KEY_UNCHECKED").exitCode()).isZero();
       Terminal.Ended warned = user.runHere("status");
+      Path file = Path.of(json.result().at("/backups/recoveryKeyFile").asText());
       assertThat(warned.out())
-          .contains("Warning: The cluster makes no backups")
-          .doesNotContain("Problem");
+          .contains("Warning: The recovery key is unchecked", file.toString())
+          .doesNotContain("Problem", RecoveryKey.PREFIX);
       assertThat(warned.exitCode()).isZero();
+
+      Terminal.Ended original = user.runHere("backup", "check", "--recovery-key", file.toString());
+      assertThat(original.err()).contains("name a copy");
+      assertThat(user.runHere("backup", "new-key").err()).contains(file.toString());
+      Path copy = Files.copy(file, work.resolve("copy.key"));
+      user.here("backup", "check", "--recovery-key", copy.toString());
+
+      assertThat(file).doesNotExist();
+      assertThat(awaitProblems(user, "BACKUP_LOCAL").exitCode()).isZero();
     }
   }
 }

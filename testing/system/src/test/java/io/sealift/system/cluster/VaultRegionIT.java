@@ -131,7 +131,7 @@ class VaultRegionIT {
                 settings.entrySet().stream().map(Object::toString).toList())
             .toString();
 
-    SavedBackup backup = SavedBackup.withNewKey(terminal, work);
+    SavedBackup backup = SavedBackup.withFirstKey(terminal, work);
     try (S3Client bucket = s3.client()) {
       bucket.deleteObject(object -> object.bucket(S3Server.BUCKET).key("north/keys/keys.sealed"));
     }

@@ -9,6 +9,7 @@ import io.sealift.system.harness.ProcessCluster;
 import io.sealift.system.harness.Role;
 import io.sealift.system.harness.SeparateRoles;
 import io.sealift.system.harness.TrialCluster;
+import io.sealift.system.process.SavedBackup;
 import io.sealift.system.process.SealiftProcess;
 import io.sealift.system.process.Shell;
 import io.sealift.system.process.Terminal;
@@ -197,16 +198,12 @@ final class FaultyCluster implements AutoCloseable {
     log.note("every process is ready");
     if (clientEnvironment.isEmpty()) {
       clientEnvironment = readLogin();
-      recoveryKey = isTrial() ? outputOfTrial() : terminal().here("backup", "new-key").toString();
+      recoveryKey = SavedBackup.firstKey(terminal());
     }
   }
 
   private Map<String, String> readLogin() {
     return isTrial() ? Shell.variables(directory.resolve("client.env")) : cluster.environment();
-  }
-
-  private synchronized String outputOfTrial() {
-    return cluster.process(Role.ALL).out();
   }
 
   /** A text with the key. The cluster has it from its first start, so faults also meet backups. */

@@ -107,7 +107,7 @@ class OwnKafkaIT {
   }
 
   private static void restoreFromBackup(TenantInstallation sealift) throws IOException {
-    sealift.runLoggedIn("sealift backup new-key >recovery.key && sealift backup create");
+    sealift.runLoggedIn("cp head/data/recovery.key . && sealift backup create");
     sealift.stop("head");
     sealift.run(
         "sealift restore head/data/backups/head-office --recovery-key recovery.key"

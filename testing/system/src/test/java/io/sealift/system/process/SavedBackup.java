@@ -11,9 +11,26 @@ import org.awaitility.Awaitility;
 
 /** A backup of the head office and its recovery key, in files that outlive the cluster. */
 public record SavedBackup(Path file, Path key) {
-  /** For a cluster that has no recovery key yet. */
-  public static SavedBackup withNewKey(Terminal administrator, Path work) throws IOException {
-    return create(administrator, administrator.here("backup", "new-key").toString(), work);
+  /** Makes a backup now, in a cluster whose recovery key nobody has taken yet. */
+  public static SavedBackup withFirstKey(Terminal administrator, Path work) throws IOException {
+    return create(administrator, firstKey(administrator), work);
+  }
+
+  /** Returns the content of the file in which the coordinator has put the recovery key. */
+  public static String firstKey(Terminal administrator) {
+    return Awaitility.await("the coordinator's recovery key")
+        .atMost(SealiftProcess.TIMEOUT)
+        .ignoreExceptions()
+        .until(
+            () ->
+                Files.readString(
+                    Path.of(
+                        administrator
+                            .runHere("status", "--json")
+                            .result()
+                            .requiredAt("/backups/recoveryKeyFile")
+                            .asText())),
+            text -> !text.isEmpty());
   }
 
   /**

@@ -2,6 +2,7 @@ package io.sealift.system.simulation.recovery;
 
 import io.sealift.app.restore.part.VerifiedHeadOfficeBackup;
 import io.sealift.client.RestFailure;
+import io.sealift.coordinator.backup.SecretRecoveryKeyFile;
 import io.sealift.coordinator.state.KeyRingRecord;
 import io.sealift.coordinator.state.Restore;
 import io.sealift.model.RegionId;
@@ -17,6 +18,8 @@ import io.sealift.security.signature.AccessKey;
 import io.sealift.system.simulation.SimulatedCluster;
 import io.sealift.system.simulation.site.SimulatedSite;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -44,11 +47,11 @@ public final class Operator {
   public Operator(SimulatedCluster cluster) {
     this.cluster = cluster;
     this.office = new AdministratorCalls(cluster);
-    this.safe = new RecoveryKeySafe(office);
     this.machines =
         new JoinedMachines(
             cluster, cluster.simulation().start(cluster.broker().machine(), "operator").ids());
     this.disk = new HeadOfficeDisk(cluster);
+    this.safe = new RecoveryKeySafe(office, new SecretRecoveryKeyFile(disk.files()));
     this.knowledge = new SiteKnowledge(cluster, machines);
   }
 
@@ -56,8 +59,12 @@ public final class Operator {
     return knowledge;
   }
 
-  /** Creates or replaces the recovery key, and checks it. */
+  /** Replaces the recovery key, and checks it. */
   public void createRecoveryKey() throws IOException, InterruptedException {
+    Path publicKey = disk.files().recoveryFile();
+    if (!Files.exists(publicKey)) {
+      cluster.await("the first recovery key", () -> Files.exists(publicKey), PROOF_TIMEOUT);
+    }
     safe.createKey();
     safe.prove();
   }

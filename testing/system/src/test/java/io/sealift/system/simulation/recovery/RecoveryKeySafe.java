@@ -1,6 +1,7 @@
 package io.sealift.system.simulation.recovery;
 
 import io.sealift.app.restore.part.VerifiedHeadOfficeBackup;
+import io.sealift.coordinator.backup.SecretRecoveryKeyFile;
 import io.sealift.model.KeyRingId;
 import io.sealift.model.RegionId;
 import io.sealift.operations.backup.BackupContents;
@@ -23,14 +24,17 @@ import java.util.function.Predicate;
 /** The recovery keys in the operator's password manager, and the commands that need them. */
 final class RecoveryKeySafe {
   private final AdministratorCalls office;
+  private final SecretRecoveryKeyFile waitingKey;
   private final List<RecoveryKey> keys = new ArrayList<>();
 
-  RecoveryKeySafe(AdministratorCalls office) {
+  RecoveryKeySafe(AdministratorCalls office, SecretRecoveryKeyFile waitingKey) {
+    this.waitingKey = waitingKey;
     this.office = office;
   }
 
   /** Works as {@code backup new-key}. */
   void createKey() throws IOException, InterruptedException {
+    takeWaitingKey();
     RecoveryKey key = RecoveryKey.generate();
     keys.add(key);
     Optional<RecoveryKeys> old = office.call(BackupApi.LIST_BACKUP_FILES).recoveryKeys();
@@ -40,8 +44,14 @@ final class RecoveryKeySafe {
         BackupApi.SET_RECOVERY_KEY, new BackupApi.NewRecoveryKey(chain, key.headOfficeSigner()));
   }
 
+  /** Copies the key that a coordinator has created, if its file still exists. */
+  private void takeWaitingKey() throws IOException {
+    waitingKey.read().ifPresent(keys::add);
+  }
+
   /** Proves to the head office that the operator has its key, as {@code backup check} does. */
   void prove() throws IOException, InterruptedException {
+    takeWaitingKey();
     RecoveryKey key =
         current(office.call(BackupApi.LIST_BACKUP_FILES).recoveryKeys().orElseThrow());
     office.call(BackupApi.NOTE_RECOVERY_KEY_CHECK, new BackupApi.RecoveryKeyProof(key.proof()));
