@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Set;
 
 /** Keeps a printed secret private. Each command calls it before it prints one. */
 public final class SecretOutput {
@@ -13,8 +14,8 @@ public final class SecretOutput {
 
   /**
    * If standard output is redirected to a file, as in {@code >ci.login}, restricts that file to its
-   * owner: it will hold a secret, and shells create files world-readable. A non-empty file keeps
-   * its mode, because it could be a shared log.
+   * owner: it will hold a secret, and shells create files world-readable. A non-empty file could be
+   * a shared log, so its group keeps its access.
    */
   public static void protect(UserMessages messages) {
     protect(Path.of("/proc/self/fd/1"), messages);
@@ -25,11 +26,10 @@ public final class SecretOutput {
       if (!Files.isRegularFile(output)) {
         return;
       }
-      if (Files.size(output) == 0) {
-        Files.setPosixFilePermissions(output, PosixFilePermissions.fromString("rw-------"));
-      } else if (Files.getPosixFilePermissions(output).contains(PosixFilePermission.OTHERS_READ)) {
-        messages.accept(
-            "All users can read the file that gets this secret: change it with chmod 600.");
+      Set<PosixFilePermission> mode = Files.getPosixFilePermissions(output);
+      if (mode.retainAll(
+          PosixFilePermissions.fromString(Files.size(output) == 0 ? "rw-------" : "rwxrwx---"))) {
+        Files.setPosixFilePermissions(output, mode);
       }
     } catch (IOException e) {
       messages.warn("cannot make the output file private, so other users may read the secret");

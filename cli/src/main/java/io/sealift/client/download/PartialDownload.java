@@ -1,6 +1,7 @@
 package io.sealift.client.download;
 
 import io.sealift.client.ClientStateFileCodec;
+import io.sealift.runtime.file.DiskReserve;
 import io.sealift.runtime.file.StateFile;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -25,6 +26,7 @@ final class PartialDownload implements AutoCloseable {
    */
   private final RandomAccessFile content;
 
+  private final Path file;
   private final StateFile<State> stateFile;
   private final String checksum;
   private String validator = "";
@@ -41,6 +43,7 @@ final class PartialDownload implements AutoCloseable {
    */
   PartialDownload(Path file, String checksum) throws IOException {
     this.stateFile = ClientStateFileCodec.file(file.resolveSibling(".state.json"), State.class);
+    this.file = file;
     this.checksum = checksum;
     Optional<State> savedState =
         stateFile
@@ -103,6 +106,7 @@ final class PartialDownload implements AutoCloseable {
 
   void append(ByteBuffer bytes) {
     try {
+      DiskReserve.requireForCommands(file);
       content.write(bytes.array(), bytes.arrayOffset() + bytes.position(), bytes.remaining());
       size += bytes.remaining();
       if (size - savedBytes >= SAVE_EVERY_BYTES) {

@@ -7,6 +7,7 @@ import io.sealift.client.report.QuantityFormat;
 import io.sealift.net.http.HttpCall;
 import io.sealift.runtime.file.AtomicFile;
 import io.sealift.runtime.file.Directories;
+import io.sealift.runtime.file.DiskReserve;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -253,10 +254,12 @@ public final class ResumableDownload implements AutoCloseable {
       HttpCall call, int overlapBytes, long total, PartialDownload partial, ProgressDisplay display)
       throws IOException, InterruptedException, CommandFailure {
     requireWithinLimit(total, partial);
-    long freeBytes = entryDirectory.toFile().getUsableSpace();
+    long freeBytes =
+        Math.max(
+            0, entryDirectory.toFile().getUsableSpace() - DiskReserve.forCommands(entryDirectory));
     if (total - partial.size() > freeBytes) {
       throw refused(
-          "it needs %s, but %s has %s free; --temp-dir names another directory"
+          "it needs %s, but %s has %s free beyond its reserve; --temp-dir names another directory"
               .formatted(
                   QuantityFormat.bytes(total - partial.size()),
                   entryDirectory.getParent(),

@@ -14,9 +14,9 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Writes a VM's qcow2 file with {@code qemu-img}. No sandbox is needed, because {@code qemu-img}
- * reads the image as a raw disk, and so parses no untrusted format. The encryption passphrase is
- * passed to it through a pipe. Confined to one thread.
+ * Writes a VM's new qcow2 file with {@code qemu-img}. No sandbox is needed, because {@code
+ * qemu-img} reads the image as a raw disk, and so parses no untrusted format. The encryption
+ * passphrase is passed to it through a pipe. Confined to one thread.
  */
 public final class Qcow2FileWriter {
   /** QEMU lets a guest's reads wait this long for an NBD server that has stopped. */
@@ -59,7 +59,7 @@ public final class Qcow2FileWriter {
    * the export.
    */
   public void link(NbdAddress backing, long sizeBytes) throws IOException, InterruptedException {
-    create(sizeBytes, "-u", "-F", "raw", "-b", sourceSpec(backing, RECONNECT_SECONDS));
+    create(sizeBytes, "-u", "-F", "raw", "-b", backingName(backing));
   }
 
   /**
@@ -83,15 +83,9 @@ public final class Qcow2FileWriter {
         watchdog);
   }
 
-  /**
-   * Changes the qcow2 overlay's backing file to another NBD export, which must have the same
-   * content. Fails while a VM uses the file.
-   */
-  public void relink(NbdAddress backing) throws IOException, InterruptedException {
-    run(
-        "rebase",
-        List.of("-u", "-F", "raw", "-b", sourceSpec(backing, RECONNECT_SECONDS), targetSpec()),
-        () -> {});
+  /** Returns the name under which a qcow2 overlay has this export as its backing file. */
+  public static String backingName(NbdAddress backing) {
+    return sourceSpec(backing, RECONNECT_SECONDS);
   }
 
   private String targetSpec() {

@@ -13,6 +13,7 @@ import io.sealift.client.report.QuantityFormat;
 import io.sealift.model.FailureException;
 import io.sealift.runtime.file.AtomicFile;
 import io.sealift.runtime.file.Directories;
+import io.sealift.runtime.file.DiskReserve;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -56,6 +57,7 @@ public final class PartialExportFile implements AutoCloseable {
   private final Map<Integer, Long> finishedSegments;
   private final Optional<Object> identity;
   private volatile boolean isCloned;
+  private volatile boolean leavesReserve;
   private boolean published;
 
   private PartialExportFile(
@@ -289,6 +291,11 @@ public final class PartialExportFile implements AutoCloseable {
     return isCloned ? file : base;
   }
 
+  /** Makes writes fail before the disk is full, for a caller that has no reserve of its own. */
+  public void leaveReserve() {
+    leavesReserve = true;
+  }
+
   void write(ByteBuffer block, long diskPosition) throws LocalFileException {
     long position = layout.filePosition(diskPosition);
     if (!isCloned || !DiskFile.contains(dataChannel, block, position)) {
@@ -298,6 +305,9 @@ public final class PartialExportFile implements AutoCloseable {
 
   private void writeAt(ByteBuffer bytes, long position) throws LocalFileException {
     try {
+      if (leavesReserve) {
+        DiskReserve.requireForCommands(file);
+      }
       long end = position + bytes.remaining();
       while (bytes.hasRemaining()) {
         dataChannel.write(bytes, end - bytes.remaining());

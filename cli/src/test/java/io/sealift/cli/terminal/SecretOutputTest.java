@@ -17,8 +17,8 @@ class SecretOutputTest {
   @TempDir Path directory;
 
   @ParameterizedTest
-  @CsvSource({"'',rw-------,0", "a log,rw-r--r--,1"})
-  void onlyANewFileBecomesPrivate(String content, String mode, int lines) throws IOException {
+  @CsvSource({"'',rw-------", "a log,rw-r-----"})
+  void otherUsersCannotReadTheFileThatGetsASecret(String content, String mode) throws IOException {
     Path file = Files.writeString(directory.resolve("out"), content);
     Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
     List<String> messages = new ArrayList<>();
@@ -26,6 +26,6 @@ class SecretOutputTest {
     SecretOutput.protect(file, UserMessages.to(messages::add));
 
     assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file))).isEqualTo(mode);
-    assertThat(messages).hasSize(lines);
+    assertThat(messages).isEmpty();
   }
 }

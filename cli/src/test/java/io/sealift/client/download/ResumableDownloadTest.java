@@ -6,6 +6,7 @@ import static io.sealift.client.download.WebServer.file;
 import static io.sealift.client.download.WebServer.raw;
 import static io.sealift.client.download.WebServer.redirect;
 import static io.sealift.client.download.WebServer.stalling;
+import static io.sealift.testing.Prerequisites.assumeMachine;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -34,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Downloads from a server that cuts, stalls, redirects and lies. */
 class ResumableDownloadTest {
@@ -225,7 +227,29 @@ class ResumableDownloadTest {
     maxBytes = Long.MAX_VALUE;
     server.answer(raw("200 OK\nContent-Length: " + (1L << 60), DISK));
 
-    assertThatThrownBy(this::fetched).hasMessageContaining("free; --temp-dir");
+    assertThatThrownBy(this::fetched).hasMessageContaining("beyond its reserve; --temp-dir");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"200 OK", "200 OK\nContent-Length: 40000"})
+  void aDownloadLeavesTheDisksReserveFree(String head) throws Exception {
+    assumeMachine(
+        new ProcessBuilder(
+                    "mount", "-t", "tmpfs", "-o", "size=20m,mode=700", "none", directory.toString())
+                .start()
+                .waitFor()
+            == 0,
+        "needs the right to mount");
+    try {
+      Files.write(directory.resolve("filler"), new byte[(20 << 20) - (150 << 10)]);
+      checksum = sumOf(DISK);
+      server.answer(raw(head, DISK));
+
+      assertThatThrownBy(this::fetched).hasMessageContaining("--temp-dir names another");
+      assertThat(directory.toFile().getUsableSpace()).isGreaterThan(140 << 10);
+    } finally {
+      assertThat(new ProcessBuilder("umount", directory.toString()).start().waitFor()).isZero();
+    }
   }
 
   @Test

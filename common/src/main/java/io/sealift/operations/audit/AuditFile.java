@@ -33,6 +33,7 @@ final class AuditFile implements AuditDestination {
   private final Path file;
   private final long maxBytes;
   private final int maxRotatedFiles;
+  private boolean yieldsSpace;
   // A stream instead of a FileChannel, because an interrupt would close a channel and lose the
   // record.
   private @Nullable FileOutputStream output;
@@ -64,6 +65,12 @@ final class AuditFile implements AuditDestination {
    */
   static AuditFile open(Path file, long maxBytes, int maxRotatedFiles) throws IOException {
     return new AuditFile(file.toAbsolutePath(), maxBytes, maxRotatedFiles);
+  }
+
+  /** Lets a full file replace the oldest one early, once half of the disk's reserve is used. */
+  synchronized AuditFile yieldingSpace() {
+    yieldsSpace = true;
+    return this;
   }
 
   @Override
@@ -117,8 +124,7 @@ final class AuditFile implements AuditDestination {
    * Rotates the log: renames FILE to FILE.1, FILE.1 to FILE.2 and so on, up to the first unused
    * number. If this fails, the current file keeps growing. A failed rotation leaves a number
    * unused, and the next one stops at that number. So repeated failures do not delete one old file
-   * each. Once half of the disk's reserve is used, the oldest file is replaced, so that the log
-   * stops growing.
+   * each.
    */
   private void rotate() {
     int lastNumber = 1;
@@ -127,10 +133,15 @@ final class AuditFile implements AuditDestination {
     }
     // A full store stops at the disk's reserve. Kafka and the system need the rest of it.
     File directory = file.resolveSibling("").toFile();
-    if (lastNumber > 1
+    if (yieldsSpace
+        && lastNumber > 1
         && !Files.exists(rotatedFile(file, lastNumber))
         && directory.getUsableSpace() < DiskReserve.defaultFor(directory.getTotalSpace()) / 2) {
       lastNumber--;
+      LOGGER
+          .atWarn()
+          .addKeyValue("file", rotatedFile(file, lastNumber))
+          .log("the oldest audit file is replaced early, because the disk is almost full");
     }
     try {
       for (int number = lastNumber; number > 0; number--) {

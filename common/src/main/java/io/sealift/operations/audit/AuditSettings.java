@@ -31,7 +31,8 @@ public record AuditSettings(Optional<Path> file, ByteSize size, int maxRotatedFi
           ConfigType.size(ByteSize.parse("1MiB"), ByteSize.parse("10GiB")),
           "64MiB",
           "At this size, an audit file is renamed to FILE.1, and a new file starts. Of each of the"
-              + " three files, 16 full ones are kept, or fewer if the disk is almost full.");
+              + " three files, 16 full ones are kept. On an almost full disk, NAME-other and"
+              + " NAME-more keep fewer.");
   public static final List<ConfigKey<?>> KEYS = List.of(FILE, SIZE);
 
   public static final AuditSettings IN_LOG =

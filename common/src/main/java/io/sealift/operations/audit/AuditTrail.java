@@ -127,7 +127,10 @@ public final class AuditTrail implements AutoCloseable {
 
   private static AuditDestination openFile(Path file, AuditSettings settings) throws IOException {
     try {
-      return AuditFile.open(file, settings.size().bytes(), settings.maxRotatedFiles());
+      AuditFile opened = AuditFile.open(file, settings.size().bytes(), settings.maxRotatedFiles());
+      // A flood fills the other two files. A short disk must not cost the history of accepted
+      // actions.
+      return settings.file().equals(Optional.of(file)) ? opened : opened.yieldingSpace();
     } catch (IOException e) {
       throw new IOException(
           "log.audit-file: cannot write %s: %s".formatted(file, e.getMessage()), e);

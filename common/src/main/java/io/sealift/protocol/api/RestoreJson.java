@@ -30,6 +30,7 @@ import java.util.Optional;
  *     deleted; empty after the confirmation
  * @param keyDeletions the encryption keys whose deletion is scheduled. Each stays for at least
  *     seven days after the confirmation
+ * @param webhooks the suspended webhooks
  */
 public record RestoreJson(
     Optional<Instant> restoredAt,
@@ -44,7 +45,16 @@ public record RestoreJson(
     Optional<List<RecoveredRevocation>> recovered,
     Optional<List<String>> doubtful,
     Optional<List<ReturnedVersions>> returned,
-    Optional<List<ScheduledKeyDeletion>> keyDeletions) {
+    Optional<List<ScheduledKeyDeletion>> keyDeletions,
+    Optional<List<SuspendedWebhook>> webhooks) {
+
+  /**
+   * A webhook that may have been removed after the backup, and gets no messages.
+   *
+   * @param origin the URL's scheme, host and port
+   */
+  public record SuspendedWebhook(String webhookId, String origin) {}
+
   /**
    * The versions of one name that have come back from the sites' stores.
    *

@@ -37,6 +37,29 @@ public final class DiskReserve {
   }
 
   /**
+   * Returns what a command's downloads and exports leave free on the disk of this file: a
+   * hundredth, and at most 1 GiB. That is less than the default reserve, so that they work beside a
+   * full store.
+   */
+  public static long forCommands(Path file) {
+    return defaultFor(file.toFile().getTotalSpace()) / DEFAULT_DIVISOR;
+  }
+
+  /**
+   * Checks the disk of a file that a command is writing. A disk that reports no size passes.
+   *
+   * @throws IOException if less is free than {@link #forCommands} says
+   */
+  public static void requireForCommands(Path file) throws IOException {
+    long reserve = forCommands(file);
+    if (file.toFile().getUsableSpace() < reserve) {
+      throw new IOException(
+          "No space left: %d MiB must stay free for other programs"
+              .formatted(Math.ceilDiv(reserve, MEBIBYTE)));
+    }
+  }
+
+  /**
    * Returns the disk's free space. Uses {@code java.io.File}, because {@code FileStore} reads the
    * mount table, which may be missing in a chroot.
    */

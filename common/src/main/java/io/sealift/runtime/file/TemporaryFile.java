@@ -82,15 +82,16 @@ public final class TemporaryFile implements AutoCloseable {
    * Checks that the disk of a file that is being written still has free space. Also accepts the
    * {@link #path} of a temporary file that has no name.
    *
-   * @throws IOException if less than 64 MiB are free
+   * @throws IOException if less is free than 64 MiB, or than {@link DiskReserve#forCommands}
    */
   public static void requireSpace(Path file) throws IOException {
     long free = file.toFile().getUsableSpace();
-    if (free < MIN_FREE_BYTES) {
+    long reserve = Math.max(MIN_FREE_BYTES, DiskReserve.forCommands(file));
+    if (free < reserve) {
       Path filePath = Files.isSymbolicLink(file) ? Files.readSymbolicLink(file) : file;
       throw new IOException(
           "No space left in %s: %d MiB must stay free after the file is written"
-              .formatted(filePath.toAbsolutePath().getParent(), MIN_FREE_BYTES >> 20));
+              .formatted(filePath.toAbsolutePath().getParent(), reserve >> 20));
     }
   }
 

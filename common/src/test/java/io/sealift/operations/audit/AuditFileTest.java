@@ -43,11 +43,13 @@ class AuditFileTest {
   }
 
   @Test
-  void theLogStopsGrowingWhenHalfOfTheDisksReserveIsUsed(@TempDir Path disk) throws Exception {
+  void onlyAFileThatYieldsSpaceStopsGrowingWhenHalfOfTheReserveIsUsed(@TempDir Path disk)
+      throws Exception {
     assumeMachine(
         exitCode("mount", "-t", "tmpfs", "-o", "size=4m", "none", disk.toString()) == 0,
         "needs the right to mount");
-    try (AuditFile audit = AuditFile.open(disk.resolve("audit"), 1, 16)) {
+    try (AuditFile audit = AuditFile.open(disk.resolve("audit"), 1, 16).yieldingSpace();
+        AuditFile kept = AuditFile.open(disk.resolve("kept/audit"), 1, 16)) {
       audit.append("1");
       audit.append("2");
       Files.write(
@@ -55,8 +57,13 @@ class AuditFileTest {
 
       audit.append("3");
       audit.append("4");
+      for (String line : List.of("1", "2", "3", "4")) {
+        kept.append(line);
+      }
 
-      assertThat(disk.toFile().list()).containsExactlyInAnyOrder("audit", "audit.1", "filler");
+      assertThat(disk.toFile().list())
+          .containsExactlyInAnyOrder("audit", "audit.1", "filler", "kept");
+      assertThat(disk.resolve("kept/audit.3")).hasContent("1");
       assertThat(disk.resolve("audit.1")).hasContent("3");
     } finally {
       assertThat(exitCode("umount", disk.toString())).isZero();

@@ -25,6 +25,7 @@ import io.sealift.coordinator.state.ExtendedImageAttributes;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Share;
 import io.sealift.coordinator.state.Snapshot;
+import io.sealift.coordinator.state.SuspendedRight;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetId;
 import io.sealift.coordinator.state.Version;
@@ -97,7 +98,11 @@ record CatalogDecider(DecisionContext context) implements Decider {
       case AccountCommand.RemoveWebhook remove -> {
         new AccountScopedLookup(state(), caller).requireAdministrator();
         String key = Webhook.require(state(), remove.webhookId()).key();
-        yield new CatalogChange(remove.webhookId(), List.of(), List.of(key));
+        String suspension = new SuspendedRight.SuspendedWebhook(remove.webhookId()).key();
+        yield new CatalogChange(
+            remove.webhookId(),
+            List.of(),
+            state().find(suspension).isPresent() ? List.of(key, suspension) : List.of(key));
       }
       case AccountCommand.SaveWebhook save -> {
         Webhook saved = save.appliedTo(Webhook.require(state(), save.webhook().webhookId()));

@@ -211,9 +211,13 @@ final class ClusterChecks {
                 "These may have been withdrawn after the backup, so they do not work: %s."
                     .formatted(ShortList.of(rights.stream().map(SuspendedRight::name).toList())))
             .remedy(Remedy.of("to enable or withdraw them", "confirm-restore"));
-    // A suspended region holds up releases.
-    boolean hasRegion = rights.stream().anyMatch(SuspendedRight.SuspendedRegion.class::isInstance);
-    findings.add(hasRegion ? finding : finding.warning());
+    // A suspended region holds up releases, and a suspended webhook hides all other problems.
+    boolean needsPerson =
+        rights.stream()
+            .anyMatch(right ->
+                right instanceof SuspendedRight.SuspendedRegion
+                    || right instanceof SuspendedRight.SuspendedWebhook);
+    findings.add(needsPerson ? finding : finding.warning());
   }
 
   /** Matches the problem that reports the region's suspension, if a restore has suspended it. */

@@ -7,6 +7,7 @@ import io.sealift.coordinator.state.Webhook;
 import io.sealift.coordinator.state.Webhook.Event;
 import io.sealift.model.IdSource;
 import io.sealift.model.ReadableTime;
+import io.sealift.net.dial.Urls;
 import io.sealift.net.dial.WebUrl;
 import io.sealift.net.http.BufferedResponse;
 import io.sealift.protocol.api.Problem;
@@ -42,22 +43,26 @@ public record WebhookClient(SecretSealer sealer, IdSource ids, Transport transpo
    * its scheme, host and port stay readable.
    *
    * @param format empty to choose the format by the URL
-   * @throws RefusedException with {@code INVALID} unless the URL is an HTTP or HTTPS URL
+   * @throws RefusedException with {@code INVALID} unless the URL has HTTPS, or HTTP on loopback
    */
   public Webhook create(String url, Optional<WebhookFormat> format) {
     WebUrl parsed;
     try {
-      parsed = WebUrl.parse(url).requireConfidentialLogin();
+      parsed = WebUrl.parse(url);
     } catch (IllegalArgumentException e) {
       throw RefusedException.invalid(
-          "url", "must be http(s)://[USER:PASSWORD@]HOST/PATH, but " + e.getMessage());
+          "url", "must be https://[USER:PASSWORD@]HOST/PATH, but " + e.getMessage());
+    }
+    if (!Urls.isConfidential(parsed.uri())) {
+      throw RefusedException.invalid(
+          "url", "must be https://, because the URL is a secret; http:// works only on loopback");
     }
     String secretUrl = parsed.uriWithCredentials().toString();
     if (secretUrl.length() > MAX_URL_CHARACTERS) {
       throw RefusedException.invalid(
           "url", "must have at most %d characters".formatted(MAX_URL_CHARACTERS));
     }
-    String id = "wh-" + ids.next();
+    String id = Webhook.ID_PREFIX + ids.next();
     return new Webhook(
         id,
         parsed.uri().getScheme() + "://" + parsed.uri().getRawAuthority(),
@@ -76,6 +81,12 @@ public record WebhookClient(SecretSealer sealer, IdSource ids, Transport transpo
           Optional.of(new WebhookFailure("secrets.key cannot decrypt its URL", Optional.empty())));
     }
 
+    if (!Urls.isConfidential(url.get())) {
+      return CompletableFuture.completedFuture(
+          Optional.of(
+              new WebhookFailure(
+                  "its URL has no TLS; add it again with https://", Optional.empty())));
+    }
     WebhookFormat format = webhook.effectiveFormat();
     List<String> texts = events.stream().map(WebhookClient::formatEvent).toList();
     return transport

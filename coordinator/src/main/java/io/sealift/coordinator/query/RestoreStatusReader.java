@@ -19,6 +19,7 @@ import io.sealift.coordinator.state.SuspendedRight;
 import io.sealift.coordinator.state.UnconfirmedImageName;
 import io.sealift.coordinator.state.Version;
 import io.sealift.coordinator.state.VersionId;
+import io.sealift.coordinator.state.Webhook;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.coordinator.state.cluster.ImageVersions;
 import io.sealift.model.RegionId;
@@ -53,7 +54,7 @@ public record RestoreStatusReader(ClusterState state) {
         regions.add(suspendedRegion.region());
       } else if (right instanceof SuspendedRight.SuspendedShare suspendedShare) {
         shares.add(share(state, suspendedShare));
-      } else {
+      } else if (right instanceof SuspendedRight.AccessKey) {
         state
             .account(right.account())
             .ifPresent(account -> accessKeys.add(accessKey(account, right.name())));
@@ -87,7 +88,15 @@ public record RestoreStatusReader(ClusterState state) {
                 .toList()),
         Optional.of(doubtfulRightsAndRules()),
         Optional.of(waitingSince.isPresent() ? returnedVersions() : List.of()),
-        Optional.of(Restore.isUnconfirmed(state) ? keyDeletions() : List.of()));
+        Optional.of(Restore.isUnconfirmed(state) ? keyDeletions() : List.of()),
+        Optional.of(suspendedWebhooks()));
+  }
+
+  private List<RestoreJson.SuspendedWebhook> suspendedWebhooks() {
+    return Webhook.all(state).stream()
+        .filter(webhook -> SuspendedRight.SuspendedWebhook.isSet(state, webhook))
+        .map(webhook -> new RestoreJson.SuspendedWebhook(webhook.webhookId(), webhook.origin()))
+        .toList();
   }
 
   private List<RestoreJson.ReturnedVersions> returnedVersions() {

@@ -8,8 +8,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * An access key, share or region that was restored from a backup. It may have been revoked after
- * the backup, so it does not work until an administrator names it, or the sites' lists clear it.
+ * An access key, share, region or webhook that was restored from a backup. It may have been revoked
+ * after the backup, so it does not work until an administrator names it, or the sites' lists clear
+ * it.
  */
 public sealed interface SuspendedRight extends Entity {
   String KIND = "suspended/";
@@ -18,8 +19,8 @@ public sealed interface SuspendedRight extends Entity {
   AccountId account();
 
   /**
-   * Returns how this right is shown to administrators: the id for an access key, {@code
-   * region:NAME} for a region, or {@code IMAGE:ACCOUNT} for a share.
+   * Returns how this right is shown to administrators: the id for an access key or a webhook,
+   * {@code region:NAME} for a region, or {@code IMAGE:ACCOUNT} for a share.
    */
   String name();
 
@@ -112,6 +113,31 @@ public sealed interface SuspendedRight extends Entity {
     @Override
     public String name() {
       return "region:" + region;
+    }
+  }
+
+  /**
+   * A webhook from the backup, which an administrator might have removed since. Its events wait.
+   */
+  @JsonTypeName("suspended-webhook")
+  record SuspendedWebhook(String webhookId) implements SuspendedRight {
+    public static boolean isSet(EntityLookup state, Webhook webhook) {
+      return state.find(new SuspendedWebhook(webhook.webhookId()).key()).isPresent();
+    }
+
+    @Override
+    public String key() {
+      return KIND + Webhook.KIND + webhookId;
+    }
+
+    @Override
+    public AccountId account() {
+      return Account.FIRST_ADMINISTRATOR;
+    }
+
+    @Override
+    public String name() {
+      return webhookId;
     }
   }
 }

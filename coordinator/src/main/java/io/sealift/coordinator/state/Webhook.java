@@ -29,6 +29,7 @@ public record Webhook(
     Optional<WebhookFormat> format)
     implements Entity, WebhookBuilder.With {
   public static final String KIND = "webhook/";
+  public static final String ID_PREFIX = "wh-";
 
   /**
    * The maximum number of announced problems and of pending events, so that the record fits into a
@@ -58,16 +59,21 @@ public record Webhook(
    * Returns the webhooks that this coordinator must notify. Only the most recent owner of the
    * engine sends notifications, even while Kafka is down.
    *
-   * <p>After a restore from a backup, notifications are paused until an administrator confirms the
-   * restore, because the backup may contain URLs that were removed since. They are not paused after
-   * an unexpected loss of journal records.
+   * <p>After a restore, nothing is sent until an administrator confirms it and names the webhook,
+   * because it may have been removed since the backup. While an unexpected loss of journal records
+   * is unconfirmed, all webhooks are notified, because nobody may know of the loss.
    */
   public static List<Webhook> servedBy(EntityLookup state, String coordinatorId) {
     var owner = state.find(EngineClaim.class, EngineClaim.KEY).map(EngineClaim::coordinatorId);
-    boolean shouldNotify =
-        owner.equals(Optional.of(coordinatorId))
-            && (!Restore.isUnconfirmed(state) || Restore.unconfirmedLoss(state).isPresent());
-    return shouldNotify ? all(state) : List.of();
+    if (!owner.equals(Optional.of(coordinatorId))) {
+      return List.of();
+    }
+    if (Restore.isUnconfirmed(state)) {
+      return Restore.unconfirmedLoss(state).isPresent() ? all(state) : List.of();
+    }
+    return all(state).stream()
+        .filter(webhook -> !SuspendedRight.SuspendedWebhook.isSet(state, webhook))
+        .toList();
   }
 
   /**

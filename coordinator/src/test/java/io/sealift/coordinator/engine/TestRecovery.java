@@ -131,6 +131,7 @@ final class TestRecovery {
         "backup-signers",
         new BackupSigners(TestEntities.SOUTH, Map.of("kr-1", "MCowBQYDK2VwAyEA")));
     AccountId account = new AccountId("acme");
+    all.put("suspended-webhook", new SuspendedRight.SuspendedWebhook("wh-1"));
     all.put("suspended-access-key", new SuspendedRight.AccessKey(account, "LTAI1"));
     all.put(
         "share-of-image",

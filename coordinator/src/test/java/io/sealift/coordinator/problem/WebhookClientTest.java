@@ -13,6 +13,7 @@ import io.sealift.model.RandomIdSource;
 import io.sealift.net.dial.ProxySettings;
 import io.sealift.protocol.api.WebhookFormat;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Collections;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The receiver is the client's proxy, so it gets the requests for the real URLs of all chats. */
 final class WebhookClientTest {
@@ -32,11 +34,15 @@ final class WebhookClientTest {
 
   WebhookClientTest(@TempDir Path directory) throws IOException {
     var proxy = new ProxySettings(Map.of("HTTP_PROXY", receiver.origin()));
+    var transport = new HttpWebhookTransport(proxy);
+    // The receiver has no TLS.
     client =
         new WebhookClient(
             SecretSealer.open(directory.resolve("key")),
             new RandomIdSource(),
-            new HttpWebhookTransport(proxy));
+            (url, type, body) ->
+                transport.send(
+                    URI.create(url.toString().replaceFirst("^https", "http")), type, body));
   }
 
   @AfterEach
@@ -45,7 +51,7 @@ final class WebhookClientTest {
   }
 
   private Webhook hook(String address) {
-    return client.create("http://" + address, Optional.empty());
+    return client.create("https://" + address, Optional.empty());
   }
 
   private JsonNode post(Webhook webhook, int count, String version) {
@@ -161,9 +167,19 @@ final class WebhookClientTest {
     assertThat(refusal("127.0.0.1:1/x", 200, "")).startsWith("no answer; ").contains("refused");
   }
 
-  @Test
-  void aPasswordNeedsTlsBeyondThisMachine() {
-    assertThatThrownBy(() -> client.create("http://me:secret@alerts.invalid/a", Optional.empty()))
-        .hasMessageContaining("must begin with https://");
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"me:secret@alerts.invalid/a", "chat.invalid/TOKEN", "chat.invalid?token=x"})
+  void aUrlWithoutTlsIsRefusedAndAStoredOneGetsNothing(String address) {
+    String url = "http://" + address;
+    assertThatThrownBy(() -> client.create(url, Optional.empty()))
+        .hasMessageContaining("must be https://");
+
+    Webhook webhook = hook(address);
+    Webhook stored = webhook.withSealedUrl(client.sealer().seal(webhook.webhookId(), url));
+
+    assertThat(client.post(stored, List.of()).join().orElseThrow().summary())
+        .contains("has no TLS");
+    assertThat(receiver.messages).isEmpty();
   }
 }

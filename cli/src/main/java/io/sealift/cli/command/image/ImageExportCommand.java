@@ -218,6 +218,7 @@ public final class ImageExportCommand extends ClientCommand {
         PartialExportFile.open(file, hashes, download.layout(output.format(), silent))) {
       // Check again under the lock: a concurrent export may have just created the target file.
       output.checkFile(target);
+      part.leaveReserve();
       markResumable();
       try (ProgressDisplay display = progress()) {
         download.toFile(part, target, progressPrinter(display, download));

@@ -38,7 +38,7 @@ import picocli.CommandLine.Option;
     description = {
       "Confirm a restore or a rebuild.",
       "A head office that has lost decisions asks for this, too.",
-      "Lists the suspended access keys, shares and regions, and the waiting rules, first.",
+      "Lists the suspended rights and the waiting rules first.",
       "A right works again if the sites' lists clear it. A doubtful one stays suspended until you"
           + " name it with --enable, now or later.",
       "Administrators only."
@@ -51,15 +51,15 @@ public final class ConfirmRestoreCommand extends ClientCommand {
       split = ",",
       paramLabel = "NAME",
       description =
-          "An access key, share or region from the list that works again. 'regions' names all"
-              + " regions, and 'all' the whole list.")
+          "An access key, share, region or webhook from the list that works again. 'regions' names"
+              + " all regions, and 'all' the whole list.")
   private List<String> enable = new ArrayList<>();
 
   @Option(
       names = "--except",
       split = ",",
       paramLabel = "NAME",
-      description = "An access key, share or region from the list to withdraw for good.")
+      description = "An access key, share, region or webhook from the list to withdraw for good.")
   private List<String> except = new ArrayList<>();
 
   @Option(

@@ -62,6 +62,9 @@ record SuspendedRightsTable(RestoreJson restore) {
     for (RegionId region : restore.suspendedRegions()) {
       rows.add(List.of("region", "region:" + region, "-", "its site's access to the cluster"));
     }
+    for (RestoreJson.SuspendedWebhook webhook : restore.webhooks().orElse(List.of())) {
+      rows.add(List.of("webhook", webhook.webhookId(), "-", "messages to " + webhook.origin()));
+    }
     return rows;
   }
 

@@ -2,16 +2,25 @@ package io.sealift.cli.command.vm;
 
 import io.sealift.cli.command.CommandErrorHandler;
 import io.sealift.client.ImageNames;
+import io.sealift.client.disk.BlockDeviceWriter;
+import io.sealift.client.disk.LocalFileException;
+import io.sealift.client.format.Qcow2FileWriter;
+import io.sealift.client.layout.Qcow2Layout;
 import io.sealift.client.nbd.NbdAddress;
 import io.sealift.client.nbd.NbdClient;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.serve.ImageNbdExports;
+import io.sealift.model.digest.DiskDigest;
 import io.sealift.protocol.api.ImageJson;
 import io.sealift.protocol.api.Remedy;
 import io.sealift.runtime.privilege.SymlinkSafeFile;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.UnixDomainSocketAddress;
+import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 
@@ -20,6 +29,14 @@ import java.util.Optional;
  */
 record BackingFile(NbdAddress export, long sizeBytes) {
   private static final int SECTOR_BYTES = 512;
+
+  /** The longest name of a backing file that qcow2 allows. */
+  private static final int MAX_NAME_BYTES = 1023;
+
+  private static final int MIN_HEADER_BYTES = 72;
+
+  /** The position of the field in a qcow2 header. */
+  private static final int CLUSTER_BITS = 20;
 
   /**
    * Returns the NBD export for disk {@code diskIndex} of the image, after checking that the socket
@@ -36,6 +53,55 @@ record BackingFile(NbdAddress export, long sizeBytes) {
     }
     requireServed(export, image, sizeBytes);
     return new BackingFile(export, sizeBytes);
+  }
+
+  /**
+   * Makes this export the backing file of an existing disk. The disk may come from elsewhere, so
+   * {@code qemu-img} does not get it: only the name in its header is rewritten.
+   *
+   * @param digest the digest of this export, which the present backing file must have, too
+   */
+  void replaceIn(Path disk, DiskDigest digest) throws IOException, CommandFailure {
+    byte[] name = Qcow2FileWriter.backingName(export).getBytes(StandardCharsets.UTF_8);
+    try (SymlinkSafeFile file = SymlinkSafeFile.of(disk);
+        BlockDeviceWriter writer = BlockDeviceWriter.open(file.path());
+        InputStream input = Files.newInputStream(file.path())) {
+      ByteBuffer header = ByteBuffer.wrap(input.readNBytes(EmbeddedKeyFile.CLUSTER_BYTES));
+      int offset =
+          findName(header, digest)
+              .orElseThrow(() ->
+                  CommandFailure.refused(
+                      "%s is not linked to the version that its key file names; nothing was changed"
+                          .formatted(disk)));
+      int end = offset + name.length;
+      if (name.length > MAX_NAME_BYTES
+          || end > Math.min(EmbeddedKeyFile.CLUSTER_BYTES, 1L << header.getInt(CLUSTER_BITS))) {
+        throw CommandFailure.refused("--linked: the socket's path is too long for " + disk);
+      }
+      ByteBuffer changed = ByteBuffer.allocate(end).put(header.limit(offset)).put(name);
+      writer.update(changed.putInt(EmbeddedKeyFile.BACKING_NAME_LENGTH, name.length).flip(), 0);
+      writer.sync();
+    } catch (LocalFileException.InUse e) {
+      throw CommandFailure.refused(disk + " is in use; stop its VM first", e);
+    }
+  }
+
+  /** Returns the position of the backing file's name, if that name has the digest. */
+  private static Optional<Integer> findName(ByteBuffer header, DiskDigest digest) {
+    if (header.limit() < MIN_HEADER_BYTES || header.getInt(0) != Qcow2Layout.MAGIC) {
+      return Optional.empty();
+    }
+    long offset = header.getLong(EmbeddedKeyFile.BACKING_NAME_OFFSET);
+    int length = header.getInt(EmbeddedKeyFile.BACKING_NAME_LENGTH);
+    boolean isFound =
+        offset >= MIN_HEADER_BYTES
+            && length > 0
+            && offset <= header.limit() - length
+            && StandardCharsets.UTF_8
+                .decode(header.slice((int) offset, length))
+                .toString()
+                .contains(digest.toString());
+    return isFound ? Optional.of((int) offset) : Optional.empty();
   }
 
   private static void requireServed(NbdAddress export, ImageJson image, long sizeBytes)

@@ -4,7 +4,6 @@ import io.sealift.cli.argument.PathConverter;
 import io.sealift.cli.argument.ReadableImageLookup;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.client.ApiClient;
-import io.sealift.client.format.Qcow2FileWriter;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.protocol.api.ImageJson;
 import io.sealift.protocol.api.ImageJson.ImageHold;
@@ -72,8 +71,8 @@ public final class DiskHoldCommand extends ClientCommand {
           "%s now has other bytes than those that %s was created from; nothing was changed"
               .formatted(disk.content().image(), disk.path()));
     }
-    new Qcow2FileWriter(disk.path(), disk.passphrase(siteRouter(client)))
-        .relink(BackingFile.at(socket, image, diskIndex).export());
+    BackingFile.at(socket, image, diskIndex)
+        .replaceIn(disk.path(), disk.content().digest().orElseThrow());
     VmDiskFile moved = disk.moveTo(image);
     if (!moved.content().imageId().equals(disk.content().imageId())) {
       DiskHoldClient holdClient = new DiskHoldClient(client);

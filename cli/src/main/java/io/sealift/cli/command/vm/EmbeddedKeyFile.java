@@ -17,11 +17,11 @@ final class EmbeddedKeyFile {
   private static final int TYPE = 0x534c6b79;
 
   /** The cluster size of {@code qemu-img create}. The first cluster has only the header. */
-  private static final int CLUSTER_BYTES = 64 << 10;
+  static final int CLUSTER_BYTES = 64 << 10;
 
   // Positions of fields in a header of version 3.
-  private static final int BACKING_NAME_OFFSET = 8;
-  private static final int BACKING_NAME_LENGTH = 16;
+  static final int BACKING_NAME_OFFSET = 8;
+  static final int BACKING_NAME_LENGTH = 16;
   private static final int HEADER_LENGTH = 100;
 
   /** An extension starts with its type and its length. Type 0 ends the list. */

@@ -1,5 +1,6 @@
 package io.sealift.cli.command.image;
 
+import static io.sealift.testing.Prerequisites.assumeMachine;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -138,6 +139,27 @@ class SlowExportTest extends WithTransfers {
       download.toFile(part, output(), (done, total) -> {});
       assertThat(states).startsWith("checking");
       assertThat(download.state()).isEqualTo("receiving");
+    }
+  }
+
+  @Test
+  void anExportStopsBeforeTheDiskIsFullAndContinuesLater() throws Exception {
+    byte[] disk = imported(random(16 * BLOCK, 1));
+    assumeMachine(
+        shell("mkdir small; mount -t tmpfs -o size=50m,mode=700 none small; echo $?").equals("0"),
+        "needs the right to mount");
+    try {
+      Path output = directory.resolve("small/out.raw");
+      shell("fallocate -l 49M small/filler");
+
+      assertEnded(exporting("golden:1", output, "--connections=1"), 1, "must stay free");
+      assertThat(directory.resolve("small").toFile().getUsableSpace()).isGreaterThan(400 << 10);
+
+      shell("rm small/filler");
+      exported("golden:1", output);
+      assertThat(output).hasBinaryContent(disk);
+    } finally {
+      shell("umount small");
     }
   }
 

@@ -49,6 +49,22 @@ class ConfirmRestoreCommandTest extends WithCoordinator {
   }
 
   @Test
+  void aSuspendedWebhookIsListedAndNeedsAPerson() {
+    key = MemoryCoordinator.ADMINISTRATOR;
+    String id = json("notify add https://chat.example/x").get("webhookId").asText();
+    engine.put(new SuspendedRight.SuspendedWebhook(id));
+
+    assertThat(run("confirm-restore").out())
+        .containsPattern("webhook +" + id + " .*messages to https://chat.example")
+        .endsWith("--yes --enable " + id + "\n");
+    CliRun status = run("status");
+    assertThat(status.out()).contains("Rights stay suspended", id);
+    assertThat(status.exitCode()).isOne();
+
+    assertThat(json("confirm-restore --yes --enable " + id).get("stillSuspended")).isEmpty();
+  }
+
+  @Test
   void aRightCanBeWithdrawnAfterTheConfirmation() {
     String id = suspendAlice();
     json("confirm-restore --yes");

@@ -4,9 +4,13 @@ import static io.sealift.testing.Prerequisites.requirePrograms;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.sealift.client.disk.BlockDeviceWriter;
+import io.sealift.client.format.Qcow2FileWriter;
+import io.sealift.client.nbd.NbdAddress;
 import io.sealift.model.AccountId;
 import io.sealift.model.ImageId;
 import io.sealift.model.RegionId;
+import io.sealift.model.digest.DiskDigest;
 import io.sealift.protocol.api.ImageJson;
 import io.sealift.protocol.api.ImageJsonBuilder;
 import java.nio.channels.FileChannel;
@@ -15,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -75,6 +80,34 @@ class VmDiskFileTest {
             + " a-longer-name.raw; qemu-img rebase -u -b a-longer-name.raw -F raw vm.qcow2;"
             + " qemu-img snapshot -c s vm.qcow2; qemu-img resize vm.qcow2 1G");
     assertThat(VmDiskFile.readOrRecover(disk).content().image()).isEqualTo("web:1");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"s", "a-much-longer-name-of-the-socket"})
+  void aDiskIsRelinkedOnlyToTheSameBytesAndOnlyWhileItIsUnused(
+      String socket, @TempDir Path directory) throws Exception {
+    requirePrograms("qemu-img");
+    Path disk = directory.resolve("vm.qcow2");
+    DiskDigest digest = new DiskDigest("sld1-" + "a".repeat(64));
+    new Qcow2FileWriter(Files.createFile(disk), Optional.empty())
+        .link(new NbdAddress("m-1/0/" + digest, directory.resolve("old.sock")), 1 << 20);
+    byte[] before = Files.readAllBytes(disk);
+    var backing =
+        new BackingFile(new NbdAddress("m-2/0/" + digest, directory.resolve(socket)), 1 << 20);
+
+    assertThatThrownBy(() -> backing.replaceIn(disk, new DiskDigest("sld1-" + "b".repeat(64))))
+        .hasMessageContaining("is not linked to");
+    try (var _ = BlockDeviceWriter.open(disk)) {
+      assertThatThrownBy(() -> backing.replaceIn(disk, digest)).hasMessageContaining("stop its VM");
+    }
+    assertThat(disk).hasBinaryContent(before);
+
+    backing.replaceIn(disk, digest);
+
+    shell(directory, "qemu-img info vm.qcow2 >info");
+    assertThat(directory.resolve("info"))
+        .content()
+        .contains("backing file: " + Qcow2FileWriter.backingName(backing.export()), "format: raw");
   }
 
   private static void shell(Path directory, String script) throws Exception {

@@ -15,6 +15,7 @@ import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.RosStack;
 import io.sealift.coordinator.state.Share;
 import io.sealift.coordinator.state.SuspendedRight;
+import io.sealift.coordinator.state.Webhook;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.protocol.api.AccountRole;
 import io.sealift.protocol.api.OperationState;
@@ -119,6 +120,8 @@ public final class PostRestoreRecords {
           records.put(share.key(), Optional.empty());
         }
         case Region region -> put.accept(new SuspendedRight.SuspendedRegion(region.region()));
+        case Webhook webhook ->
+            put.accept(new SuspendedRight.SuspendedWebhook(webhook.webhookId()));
         case JoinTokens tokens -> put.accept(tokens.voided());
         case Operation operation ->
             put.accept(

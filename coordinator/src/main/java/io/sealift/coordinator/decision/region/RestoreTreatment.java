@@ -113,15 +113,14 @@ enum RestoreTreatment {
 
   /**
    * The entity has an effect that is decided again after the confirmation: a rule's releases and
-   * deletions, a key's scheduled deletion, or a webhook's messages. Grace periods and pilot tests
-   * start again.
+   * deletions, or a key's scheduled deletion. Grace periods and pilot tests start again.
    */
-  DEFERRED(ImageNameRecord.class, Version.class, RegionKey.class, Webhook.class),
+  DEFERRED(ImageNameRecord.class, Version.class, RegionKey.class),
 
   /**
    * The entity grants access, which is suspended until somebody names it, or the sites clear it.
    */
-  SUSPENDED(Account.class, Share.class, Region.class),
+  SUSPENDED(Account.class, Share.class, Region.class, Webhook.class),
 
   /** The entity's record stays, but the work that it asks for is given up. */
   VOIDED(JoinTokens.class, Operation.class, RosStack.class),

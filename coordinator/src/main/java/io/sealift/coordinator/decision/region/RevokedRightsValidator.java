@@ -5,6 +5,7 @@ import io.sealift.coordinator.state.ImageNameId;
 import io.sealift.coordinator.state.Region;
 import io.sealift.coordinator.state.Share;
 import io.sealift.coordinator.state.SuspendedRight;
+import io.sealift.coordinator.state.Webhook;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.protocol.api.RefusedException;
 import io.sealift.protocol.message.TextSanitizer;
@@ -32,6 +33,10 @@ record RevokedRightsValidator(ClusterState state) {
   boolean isWithdrawn(String name) {
     String[] parts = name.split(":", -1);
     String lastPart = parts[parts.length - 1];
+    if (name.startsWith(Webhook.ID_PREFIX) && parts.length == 1) {
+      // A removed webhook leaves no record.
+      return state.find(Webhook.KIND + name).isEmpty();
+    }
     if (parts.length == 1) {
       return state.accessKeys().ownerOf(lastPart).flatMap(state::account).stream()
           .flatMap(account -> account.accessKeys().stream())

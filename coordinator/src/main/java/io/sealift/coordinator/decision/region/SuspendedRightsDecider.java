@@ -14,6 +14,7 @@ import io.sealift.coordinator.state.Share;
 import io.sealift.coordinator.state.SuspendedRight;
 import io.sealift.coordinator.state.SuspendedRight.SuspendedRegion;
 import io.sealift.coordinator.state.SuspendedRight.SuspendedShare;
+import io.sealift.coordinator.state.Webhook;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.api.RecoveryApi.Confirmation;
 import io.sealift.protocol.api.RefusedException;
@@ -24,8 +25,8 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Ends the suspension of access keys, shares and regions after a restore. A right works again only
- * if an administrator names it, or the sites' lists clear it.
+ * Ends the suspension of access keys, shares, regions and webhooks after a restore. A right works
+ * again only if an administrator names it, or the sites' lists clear it.
  */
 record SuspendedRightsDecider(DecisionContext context) implements Decider {
   /**
@@ -108,6 +109,7 @@ record SuspendedRightsDecider(DecisionContext context) implements Decider {
     state()
         .all(Share.class, Share.KIND)
         .forEach(share -> unknown.remove(SuspendedShare.nameOf(share)));
+    Webhook.all(state()).forEach(webhook -> unknown.remove(webhook.webhookId()));
     unknown.removeIf(id -> state().accessKeys().ownerOf(id).isPresent());
     Revocations.all(state()).stream()
         .flatMap(revocations -> revocations.recovered(state()))
@@ -128,6 +130,8 @@ record SuspendedRightsDecider(DecisionContext context) implements Decider {
     changes().remove(right.key());
     if (right instanceof SuspendedShare suspendedShare) {
       new RevocationLog(context).recordShare(suspendedShare.share());
+    } else if (right instanceof SuspendedRight.SuspendedWebhook) {
+      changes().remove(Webhook.KIND + right.name());
     } else {
       new RevocationLog(context).recordAccessKey(right.name(), true);
       apply(new AccessKeyRecords(state(), right.account(), right.name()).revoke());

@@ -23,8 +23,8 @@ public record RevocationEvidence(ClusterState state) {
   private static final int QUORUM = 3;
 
   /**
-   * Whether the lists show that the right was not revoked. That is never so for a region, because
-   * sites do not record the removal of other regions.
+   * Whether the lists show that the right was not revoked. That is never so for a region or a
+   * webhook, because sites do not record their removal.
    */
   public boolean clears(SuspendedRight right) {
     return switch (right) {
@@ -32,7 +32,7 @@ public record RevocationEvidence(ClusterState state) {
           isOfThisRestore(key.since()) && isComplete(Optional.empty(), state.regions());
       case SuspendedRight.SuspendedShare share ->
           isOfThisRestore(share.since()) && isComplete(share.share().name(state));
-      case SuspendedRight.SuspendedRegion _ -> false;
+      case SuspendedRight.SuspendedRegion _, SuspendedRight.SuspendedWebhook _ -> false;
     };
   }
 

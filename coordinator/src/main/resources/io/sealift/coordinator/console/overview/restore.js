@@ -24,7 +24,7 @@ export function Restore() {
     setOpen(false);
     found.again();
   };
-  const suspended = restore.accessKeys.length + restore.shares.length + restore.suspendedRegions.length;
+  const suspended = restore.accessKeys.length + restore.shares.length + restore.suspendedRegions.length + (restore.webhooks?.length ?? 0);
   const waiting = restore.regions.filter(({ compared }) => !compared);
   return html`<section class="section restore"><h2>${restore.loss ? t('restore.lost') : t('restore')}</h2>
     ${restore.loss && html`<p>${readable(restore.loss)}</p>`}
@@ -53,7 +53,7 @@ async function awaitSites(names) {
   }
 }
 
-function Confirm({ confirmed, accessKeys, shares, suspendedRegions, rules, recovered = [], doubtful = [], returned = [], keyDeletions = [], onClose, onDone }) {
+function Confirm({ confirmed, accessKeys, shares, suspendedRegions, rules, recovered = [], doubtful = [], returned = [], keyDeletions = [], webhooks = [], onClose, onDone }) {
   const [choices, setChoices] = useState({});
   const choose = (rights, choice) => setChoices({ ...choices, ...Object.fromEntries(rights.map(({ id }) => [id, choice])) });
   const mark = (id) => doubtful.includes(id) && html`<em class="soft">${t('restore.doubtful')}</em>`;
@@ -61,7 +61,8 @@ function Confirm({ confirmed, accessKeys, shares, suspendedRegions, rules, recov
     text: [description, accountId, scopeText(scope)].filter(Boolean).join(' · '), hint: html`<code>${accessKeyId}</code>` }));
   const shared = shares.map(({ share, ...about }) => ({ id: share, text: t(about.region ? 'restore.share' : 'restore.share.all', about) }));
   const sites = suspendedRegions.map((region) => ({ id: 'region:' + region, text: region }));
-  const chosen = (choice) => [...keys, ...shared, ...sites].map(({ id }) => id).filter((id) => choices[id] === choice);
+  const hooks = webhooks.map(({ webhookId, origin }) => ({ id: webhookId, text: origin, hint: html`<code>${webhookId}</code>` }));
+  const chosen = (choice) => [...keys, ...shared, ...sites, ...hooks].map(({ id }) => id).filter((id) => choices[id] === choice);
   const names = { enable: chosen('enable'), except: chosen('except') };
   const path = '/v1/restore/confirm';
   // The sites come before the access keys. Otherwise a stolen one would work until the sites' proofs arrive.
@@ -74,9 +75,9 @@ function Confirm({ confirmed, accessKeys, shares, suspendedRegions, rules, recov
     ${rights.length > 1 && html`<button type="button" onClick=${() => choose(rights.filter(({ id }) => !choices[id]), 'enable')}>${t('restore.enable.rest')}</button>`}</fieldset>`;
   const title = t(confirmed ? 'restore.rights' : 'restore.confirm');
   return html`<${Asking} title=${title} go=${confirmed ? t('restore.apply') : title} ready onClose=${onClose} request=${[...admission, { path, body: names }]} onDone=${onDone}>
-    ${keys.length + shared.length + sites.length > 0 && html`<p class="soft">${t('restore.hint')}</p>`}
+    ${keys.length + shared.length + sites.length + hooks.length > 0 && html`<p class="soft">${t('restore.hint')}</p>`}
     ${recovered.length > 0 && html`<p>${t('restore.recovered', { names: recovered.map(({ name }) => name).join(', ') })}</p>`}
-    ${group(t('accounts.keys'), keys)}${group(t('restore.shares'), shared)}${group(t('nav.regions'), sites)}
+    ${group(t('accounts.keys'), keys)}${group(t('restore.shares'), shared)}${group(t('nav.regions'), sites)}${group(t('restore.webhooks'), hooks)}
     ${returned.length > 0 && html`<p class="soft">${t('restore.returned.hint')}</p>
       <ul>${returned.map((name) => html`<li key=${name.owner + '/' + name.name}><strong>${name.owner}/${name.name}</strong> <span>${returnedText(name)}</span></li>`)}</ul>`}
     ${keyDeletions.length > 0 && html`<p>${t('restore.keys', { names: keyDeletions.map(({ keyId }) => keyId).join(', ') })}</p>`}

@@ -45,7 +45,7 @@ final class RestoreRouteTest {
   void withoutARestoreNothingIsOpen() throws Exception {
     assertThat(restore())
         .hasToString(
-            "{\"confirmed\":true,\"regions\":[],\"accessKeys\":[],\"shares\":[],\"suspendedRegions\":[],\"rules\":[],\"keyChanges\":[],\"recovered\":[],\"doubtful\":[],\"returned\":[],\"keyDeletions\":[]}");
+            "{\"confirmed\":true,\"regions\":[],\"accessKeys\":[],\"shares\":[],\"suspendedRegions\":[],\"rules\":[],\"keyChanges\":[],\"recovered\":[],\"doubtful\":[],\"returned\":[],\"keyDeletions\":[],\"webhooks\":[]}");
   }
 
   @Test

@@ -14,11 +14,14 @@ import io.sealift.coordinator.decision.FakeRegions;
 import io.sealift.coordinator.decision.TestStores;
 import io.sealift.coordinator.query.RestoreStatusReader;
 import io.sealift.coordinator.state.Account;
+import io.sealift.coordinator.state.EngineClaim;
 import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.RegionKey;
 import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.SuspendedRight;
+import io.sealift.coordinator.state.Webhook;
 import io.sealift.model.AccountId;
+import io.sealift.model.EngineGeneration;
 import io.sealift.model.KeyId;
 import io.sealift.protocol.api.AccountRole;
 import io.sealift.protocol.api.OpenEnum;
@@ -87,6 +90,49 @@ class SuspendedRightsTest {
     assertThat(new RestoreStatusReader(cluster.state).read().regions())
         .as("the reports stay")
         .hasSize(3);
+  }
+
+  @Test
+  void aWebhookOfTheBackupGetsMessagesOnlyOnceItIsNamed() {
+    for (String id : List.of("wh-kept", "wh-excepted", "wh-removed")) {
+      cluster.state.apply(
+          Webhook.KIND + id,
+          new Webhook(
+              id,
+              "https://chat.example",
+              "sealed",
+              List.of(),
+              List.of(),
+              Optional.empty(),
+              Optional.empty()));
+    }
+    stores.backUp();
+    stores.restore();
+    cluster.state.apply(
+        EngineClaim.KEY, new EngineClaim(EngineGeneration.NONE, "one", cluster.now));
+
+    cluster.done(ADMIN, new Command.ConfirmRestore(List.of(), Optional.empty(), Optional.empty()));
+
+    assertThat(Webhook.servedBy(cluster.state, "one")).isEmpty();
+    assertThat(new RestoreStatusReader(cluster.state).read().doubtful().orElseThrow())
+        .contains("wh-kept", "wh-excepted", "wh-removed");
+
+    cluster.done(ADMIN, new AccountCommand.RemoveWebhook("wh-removed"));
+    for (int repetition = 0; repetition < 2; repetition++) {
+      cluster.done(
+          ADMIN,
+          new Command.ConfirmRestore(
+              List.of("wh-excepted"), Optional.empty(), Optional.of(List.of("wh-kept"))));
+    }
+
+    assertThat(Webhook.servedBy(cluster.state, "one"))
+        .isEqualTo(Webhook.all(cluster.state))
+        .extracting(Webhook::webhookId)
+        .containsExactly("wh-kept");
+    assertThat(SuspendedRight.all(cluster.state))
+        .noneMatch(right -> right.name().startsWith("wh-"));
+    assertThat(cluster.refusal(ADMIN, TestStores.enablingAll("wh-kept")))
+        .contains("is not withdrawn");
   }
 
   @Test

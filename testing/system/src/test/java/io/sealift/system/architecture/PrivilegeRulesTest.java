@@ -17,7 +17,7 @@ class PrivilegeRulesTest {
   private static final String CHECKED =
       """
       from SymlinkSafeFile: Checksum DiskFile DiskFileRange ImageInspector ConcatenatedInputStream SandboxInputNbdServer QemuImageLock
-      from SymlinkSafeFile: ImportFormatResolver
+      from SymlinkSafeFile: ImportFormatResolver BackingFile
       from PathConverter: ExportOutputOptions DiskCreationTransaction BlockDeviceWriter PartialExportFile FilePermissionCopier SocketFile
       from PathConverter: DemoCommand DemoImage DemoScenario TrialDirectoryGuard VmDiskFile
       after RootPathChecks: ClusterFinder TrialClusterStartupLock SiteLoginStore KafkaAdminOptions KnownSitesCache

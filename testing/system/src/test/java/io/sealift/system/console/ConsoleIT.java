@@ -22,6 +22,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -58,6 +59,20 @@ class ConsoleIT {
 
   private ConsoleUser user() {
     return users.come();
+  }
+
+  @Test
+  void aPageWithoutTlsOnAnotherMachineSendsNoSecret() {
+    ConsoleUser user = user();
+    // The browser sets this for an http:// address beyond loopback.
+    user.page().addInitScript("Object.defineProperty(window, 'isSecureContext', { value: false })");
+    List<String> methods = new CopyOnWriteArrayList<>();
+    user.page().onRequest(request -> methods.add(request.method()));
+
+    user.open("").signIn(cluster.administratorKey());
+
+    assertThat(user.page().getByRole(AriaRole.ALERT)).containsText("has no TLS");
+    assertThat(methods).containsOnly("GET");
   }
 
   @Test

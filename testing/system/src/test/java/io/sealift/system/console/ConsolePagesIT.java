@@ -391,13 +391,14 @@ class ConsolePagesIT {
         .hasText("Stays suspended");
     user.page().getByLabel("for contractor").selectOption("except");
     user.page().getByLabel("eu-dublin doubtful").selectOption("enable");
+    user.page().getByLabel("hooks.slack.com doubtful").selectOption("enable");
     user.examine("restore-confirm");
     user.confirm();
 
     user.page()
         .waitForCondition(() -> Boolean.TRUE.equals(user.page().evaluate("sent.length === 2")));
     List<String> except = List.of("m-1:contractor");
-    List<String> enable = List.of("region:eu-dublin");
+    List<String> enable = List.of("region:eu-dublin", "wh-1");
     assertThat(user.page().evaluate("sent"))
         .as("the sites are admitted before the keys")
         .isEqualTo(
