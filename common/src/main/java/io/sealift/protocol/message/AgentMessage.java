@@ -262,6 +262,8 @@ public sealed interface AgentMessage extends MessageFromRegion {
    * @param held the site's newest backup of the head office
    * @param receiving the id of the head office's backup that the site is receiving now
    * @param receivedBytes how many bytes of the incoming backup have arrived
+   * @param wantsReceipt true while the site waits to learn that another machine has its key ring,
+   *     because only then it binds the ring's password to its TPM
    */
   record BackupsChecked(
       AgentId agentId,
@@ -272,7 +274,8 @@ public sealed interface AgentMessage extends MessageFromRegion {
       Optional<HeldBackup> held,
       Optional<String> receiving,
       int receivedBytes,
-      Optional<UntrustedText> failure)
+      Optional<UntrustedText> failure,
+      Optional<Boolean> wantsReceipt)
       implements AgentMessage {
     public BackupsChecked {
       if (receivedBytes < 0

@@ -15,12 +15,13 @@ public record KeyProtection(Kind kind, Optional<UntrustedText> problem) {
 
   /**
    * How a region's keys are protected, from weakest to strongest: by a key ring password from a
-   * file, a systemd credential or a command, or by Vault, which encrypts each wrapped data key once
-   * more.
+   * file, a systemd credential, the machine's TPM or a command, or by Vault, which encrypts each
+   * wrapped data key once more.
    */
   public enum Kind {
     PASSWORD_FILE,
     CREDENTIAL,
+    TPM,
     COMMAND,
     VAULT,
     /** A kind of protection that only a newer release knows. */

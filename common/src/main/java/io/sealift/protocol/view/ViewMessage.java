@@ -147,8 +147,16 @@ public sealed interface ViewMessage {
   /**
    * Asks the region's agents for a backup of their key ring. The message uses the view's topic, but
    * is not part of the view.
+   *
+   * @param keptElsewhere if present, the message is the receipt for an earlier request: another
+   *     machine than the site's has the backup of the ring with this hash
    */
-  record BackupWanted(RecoveryKeys recoveryKeys) implements ViewMessage {
+  record BackupWanted(RecoveryKeys recoveryKeys, Optional<String> keptElsewhere)
+      implements ViewMessage {
+    public BackupWanted(RecoveryKeys recoveryKeys) {
+      this(recoveryKeys, Optional.empty());
+    }
+
     @Override
     public String key() {
       return "backup-wanted";

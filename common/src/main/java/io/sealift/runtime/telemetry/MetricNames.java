@@ -283,7 +283,9 @@ public final class MetricNames {
   @MetricDescription(
       kind = GAUGE,
       tags = "region; kind",
-      meaning = "1 while an agent cannot use the key protection, such as `vault`, otherwise 0.")
+      meaning =
+          "1 while an agent cannot use the key protection, otherwise 0. The kind is"
+              + " `password-file`, `credential`, `tpm`, `command` or `vault`.")
   public static final String KEY_PROTECTION_PROBLEM = "sealift.key.protection.problem";
 
   @MetricDescription(

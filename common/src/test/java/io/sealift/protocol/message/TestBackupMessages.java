@@ -27,7 +27,8 @@ final class TestBackupMessages {
             Optional.of(held),
             Optional.of("e".repeat(32)),
             4,
-            Optional.of(new UntrustedText("the disk is full"))),
+            Optional.of(new UntrustedText("the disk is full")),
+            Optional.empty()),
         new AgentMessage.KeyRingSaved(agent, south, "U0xCSw=="));
   }
 

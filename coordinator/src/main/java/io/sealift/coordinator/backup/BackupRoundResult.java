@@ -102,6 +102,16 @@ record BackupRoundResult(
         .toList();
   }
 
+  /**
+   * Whether the region may leave its password to a TPM, because another machine has its current key
+   * ring. The head office also waits for the check of the recovery key: until then its disk may
+   * have that key, which opens the backups beside it.
+   */
+  boolean mayBindPassword(RegionBackupStatus region, BackupClockReadings clock) {
+    return (!region.isLocal() || recovery.flatMap(PublicRecoveryKeyFile::checkedAt).isPresent())
+        && regionStatus(region, headOfficeStatus(clock), clock).state().is(BackupState.SAFE);
+  }
+
   /** Whether the next rounds should correct this state by themselves. */
   static boolean isLagging(MachineBackupJson machine) {
     return machine.state().is(BackupState.OUTDATED) || machine.state().is(BackupState.UNSENT);

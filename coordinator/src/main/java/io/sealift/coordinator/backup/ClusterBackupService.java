@@ -193,6 +193,11 @@ public final class ClusterBackupService implements AutoCloseable {
               .requestIfDue(region, recovery.get().keys(), isForced, clock)
               .ifPresent(message -> sites.sender().accept(region.id(), message)));
       saveAndSend(recovery.get(), regions, sites, clock);
+      regions.forEach((synchronizer, region) ->
+          synchronizer
+              .receiptIfDue(
+                  region, recovery.get().keys(), () -> result.mayBindPassword(region, clock), clock)
+              .ifPresent(message -> sites.sender().accept(region.id(), message)));
     } catch (IOException e) {
       finishRound(result.failed(Directories.reason(e)), clock, true);
     } finally {

@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 
 /**
  * Exchanges backups with one site: requests the backups of the site's key ring, and sends the site
@@ -48,6 +49,7 @@ final class SiteBackupSynchronizer {
   private final SiteTokenBucket bucket = SiteTokenBucket.ofBackups();
   private final RetryTimer requestTimer;
   private final RetryTimer pieceTimer;
+  private final RetryTimer receiptTimer;
   private final AtomicReference<Optional<KeyRingSaved>> receivedKeyRing =
       new AtomicReference<>(Optional.empty());
   private volatile Optional<BackupsChecked> report;
@@ -60,6 +62,7 @@ final class SiteBackupSynchronizer {
   SiteBackupSynchronizer(Region region, CoordinatorDataDirectory dataDirectory) {
     this.region = region;
     this.requestTimer = new RetryTimer(region.region().value());
+    this.receiptTimer = new RetryTimer(region.region().value());
     this.pieceTimer = new RetryTimer(region.region().value());
     this.reportFile =
         StateFile.shared(
@@ -194,6 +197,30 @@ final class SiteBackupSynchronizer {
       return Optional.of(new ViewMessage.BackupWanted(keys));
     }
     return Optional.empty();
+  }
+
+  /**
+   * Returns the receipt that a site waits for, if it is due.
+   *
+   * @param isSafe whether the ring of the site's last report is safe without the site's password
+   */
+  Optional<ViewMessage> receiptIfDue(
+      RegionBackupStatus status,
+      RecoveryKeys keys,
+      BooleanSupplier isSafe,
+      BackupClockReadings clock) {
+    Optional<String> ring =
+        status
+            .report()
+            .filter(last -> last.wantsReceipt().orElse(false))
+            .flatMap(BackupsChecked::keyRing);
+    if (ring.isEmpty() || !status.isOnline() || !isSafe.getAsBoolean()) {
+      receiptTimer.reset();
+      return Optional.empty();
+    }
+    return receiptTimer.isDue(ring, clock.monotonic())
+        ? Optional.of(new ViewMessage.BackupWanted(keys, ring))
+        : Optional.empty();
   }
 
   /** Whether a key ring backup was requested from the site and has not arrived yet. */

@@ -567,6 +567,7 @@ const texts = {
   'stores.S3': 'S3 bucket',
   'stores.PASSWORD_FILE': 'Password file',
   'stores.CREDENTIAL': 'systemd credential',
+  'stores.TPM': 'TPM',
   'stores.COMMAND': 'Password command',
   'stores.VAULT': 'Vault',
   'stores.ok': '{kind}: works',

@@ -23,6 +23,7 @@ import io.sealift.runtime.file.BootId;
 import io.sealift.runtime.schedule.ManualRuntime;
 import io.sealift.security.recovery.RecoveryKey;
 import io.sealift.security.recovery.RecoveryKeys;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
@@ -405,6 +406,53 @@ class ClusterBackupServiceTest {
     rounds(3);
 
     assertAll(BackupState.LOCAL);
+  }
+
+  @Test
+  void aSiteThatAsksGetsAReceiptOnlyForAKeyRingThatAnotherMachineHas() throws Exception {
+    assertThat(branch.receipts).isEmpty();
+    branch.wantsReceipt = Optional.of(true);
+    branch.changes = 7;
+
+    rounds(1);
+    assertThat(branch.receipts).isEmpty();
+    rounds(1);
+    assertThat(branch.receipts).containsExactly("%032x".formatted(7));
+  }
+
+  @Test
+  void aSingleMachineGetsNoReceiptForItsKeyRing() throws Exception {
+    branch.bootId = BootId.CURRENT;
+    branch.wantsReceipt = Optional.of(true);
+    checkRecoveryKey();
+
+    rounds(12);
+
+    assertThat(branch.receipts).isEmpty();
+  }
+
+  @Test
+  void theHeadOfficeGetsItsReceiptOnlyAfterTheCheckOfTheRecoveryKey() throws Exception {
+    FakeBranch office = new FakeBranch(new RegionId("north"));
+    office.bootId = BootId.CURRENT;
+    office.wantsReceipt = Optional.of(true);
+    put(Region.configured(office.region));
+    replica.read(office::records).forEach(this::put);
+    for (int round = 0; round < 12; round++) {
+      office.round(backups);
+      rounds(1);
+    }
+    assertThat(office.receipts).isEmpty();
+
+    checkRecoveryKey();
+    office.round(backups);
+
+    assertThat(office.receipts).hasSize(1);
+  }
+
+  private void checkRecoveryKey() throws IOException {
+    new PublicRecoveryKeyFile(RecoveryKeys.of(key), key.headOfficeSigner(), Optional.of(now))
+        .write(new CoordinatorDataDirectory(home));
   }
 
   @Test

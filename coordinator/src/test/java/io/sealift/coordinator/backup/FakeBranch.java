@@ -32,6 +32,8 @@ public final class FakeBranch {
   String bootId = "b".repeat(32);
   Optional<String> pin = Optional.empty();
   Optional<AgentMessage.HeldBackup> held = Optional.empty();
+  Optional<Boolean> wantsReceipt = Optional.empty();
+  final List<String> receipts = new ArrayList<>();
   long receivedBytes;
   int receivedBackups;
   private final AgentId agent = new AgentId("agent-a");
@@ -66,13 +68,16 @@ public final class FakeBranch {
             held,
             receiving,
             file.size(),
-            Optional.empty()));
+            Optional.empty(),
+            wantsReceipt));
     List<ViewMessage> sent = new ArrayList<>();
     backups.runRound(
         new ClusterBackupService.SiteChannel(
             () -> true, region::equals, (to, message) -> sent.add(message)));
     for (ViewMessage message : sent) {
-      if (message instanceof ViewMessage.BackupWanted wanted) {
+      if (message instanceof ViewMessage.BackupWanted(var _, var kept) && kept.isPresent()) {
+        receipts.add(kept.get());
+      } else if (message instanceof ViewMessage.BackupWanted wanted) {
         PublicRecoveryKey key = wanted.recoveryKeys().current();
         pin = Optional.of(key.fingerprint());
         var label = new SealedBackup.Label(Optional.of(region), ring, state(), Instant.EPOCH);

@@ -56,6 +56,7 @@ public final class SiteBackupService implements AutoCloseable {
   private final AtomicReference<Optional<ViewMessage.BackupPiece>> pendingPiece =
       new AtomicReference<>(Optional.empty());
 
+  private volatile Optional<String> keptElsewhere = Optional.empty();
   private Optional<String> saveFailure = Optional.empty();
   private @Nullable BackupsChecked lastReport;
   private long checkCount;
@@ -89,6 +90,7 @@ public final class SiteBackupService implements AutoCloseable {
   public void start() {
     pendingRequest.set(Optional.empty());
     pendingPiece.set(Optional.empty());
+    keptElsewhere = Optional.empty();
     timer.repeat(Duration.ZERO, CHECK_INTERVAL, this::check);
   }
 
@@ -98,7 +100,11 @@ public final class SiteBackupService implements AutoCloseable {
    */
   public void onMessage(ViewMessage message) {
     if (message instanceof ViewMessage.BackupWanted request) {
-      pendingRequest.set(Optional.of(request.recoveryKeys()));
+      if (request.keptElsewhere().isPresent()) {
+        keptElsewhere = request.keptElsewhere();
+      } else {
+        pendingRequest.set(Optional.of(request.recoveryKeys()));
+      }
     } else if (message instanceof ViewMessage.BackupPiece piece) {
       pendingPiece.set(Optional.of(piece));
     }
@@ -135,13 +141,23 @@ public final class SiteBackupService implements AutoCloseable {
             receiver.newestBackup(),
             receiver.receivingId(),
             receiver.receivedBytes(),
-            failure.map(UntrustedText::new));
+            failure.map(UntrustedText::new),
+            copy.isPresent() && wantsReceipt() ? Optional.of(true) : Optional.empty());
     if (isPeriodicReport || saved.isPresent() || !report.equals(lastReport)) {
       reporter.accept(report);
       lastReport = report;
     }
     // Send the backup last: a coordinator accepts it only if it matches the report sent above.
     saved.ifPresent(reporter);
+  }
+
+  private boolean wantsReceipt() {
+    try {
+      return ring.allowTpmBinding(keptElsewhere);
+    } catch (IOException | KmsException e) {
+      // The password stays in its file, and the next check tries again.
+      return true;
+    }
   }
 
   private Optional<KeyRingBackupCopy> copyKeyRing() {

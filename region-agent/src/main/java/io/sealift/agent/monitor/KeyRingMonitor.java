@@ -56,6 +56,7 @@ public final class KeyRingMonitor implements AutoCloseable {
   private Optional<String> loggedProblem = Optional.empty();
   private @Nullable KeyRingChecked lastReport;
   private long checkCount;
+  private volatile KeyProtection.Kind kind;
   private volatile Optional<String> outage = Optional.empty();
 
   public KeyRingMonitor(
@@ -68,6 +69,7 @@ public final class KeyRingMonitor implements AutoCloseable {
     this.runtime = runtime;
     this.timer = runtime.worker("key-ring");
     this.settings = settings;
+    this.kind = settings.keys().kind();
     this.ring = ring;
     this.keyDirectives = keyDirectives;
     this.reporter = reporter;
@@ -111,7 +113,7 @@ public final class KeyRingMonitor implements AutoCloseable {
 
   /** Returns how the key ring is protected, and the current outage, if any. Never blocks. */
   public KeyProtection protection() {
-    return new KeyProtection(settings.keys().kind(), outage.map(UntrustedText::new));
+    return new KeyProtection(kind, outage.map(UntrustedText::new));
   }
 
   private void updateOutage(Optional<String> newOutage) {
@@ -133,6 +135,7 @@ public final class KeyRingMonitor implements AutoCloseable {
   }
 
   private void checkAndReport() {
+    kind = settings.keys().kind();
     updateOutage(ring.masterKeyProblem());
     try {
       reportIfDue(check(false));

@@ -17,11 +17,13 @@ import io.sealift.operations.backup.SealedBackup;
 import io.sealift.protocol.message.AgentMessage;
 import io.sealift.protocol.message.DirectiveMessage;
 import io.sealift.protocol.view.ViewMessage;
+import io.sealift.runtime.file.AtomicFile;
 import io.sealift.runtime.json.StrictJson;
 import io.sealift.runtime.schedule.ManualRuntime;
 import io.sealift.security.recovery.RecoveryKey;
 import io.sealift.security.recovery.RecoveryKeys;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Clock;
@@ -100,6 +102,28 @@ class SiteBackupServiceTest {
                 (int) backup.size(),
                 offset,
                 Base64.getEncoder().encodeToString(backup.readRange(offset, length))));
+  }
+
+  @Test
+  void aTpmMayBindOnlyAPasswordThatABackupElsewhereHas() throws Exception {
+    Path password = Path.of(ring.locator().toString(), "password");
+    Path receipt = Files.createFile(password.resolveSibling("password.backed-up"));
+    Optional<String> hash = ring.copy().map(KeyRingBackupCopy::fileHash);
+    RecoveryKeys keys = RecoveryKeys.of(key);
+    String known = Files.readString(password);
+
+    lastAfter(new ViewMessage.BackupWanted(keys, Optional.of("0".repeat(32))));
+    assertThat(receipt).as("the backup of another ring").isEmptyFile();
+
+    AtomicFile.writePrivate(password, "newer\n" + known);
+    var waiting = (AgentMessage.BackupsChecked) lastAfter(new ViewMessage.BackupWanted(keys, hash));
+    assertThat(receipt).as("a backup without the first password").isEmptyFile();
+    assertThat(waiting.wantsReceipt()).contains(true);
+
+    AtomicFile.writePrivate(password, known);
+    var done = (AgentMessage.BackupsChecked) lastAfter(new ViewMessage.BackupWanted(keys, hash));
+    assertThat(receipt).isNotEmptyFile();
+    assertThat(done.wantsReceipt()).isEmpty();
   }
 
   @Test

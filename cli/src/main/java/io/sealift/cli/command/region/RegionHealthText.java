@@ -40,7 +40,7 @@ public final class RegionHealthText {
       OpenEnum<?> kind, Optional<String> problem, String healthyText) {
     String name =
         switch (kind.text()) {
-          case "S3" -> "S3";
+          case "S3", "TPM" -> kind.text();
           case "VAULT" -> "Vault";
           default -> DisplayText.constant(kind);
         };

@@ -110,7 +110,14 @@ final class KeyRingPasswords {
     return filePasswords;
   }
 
+  TpmBinding tpm() {
+    return new TpmBinding(file);
+  }
+
   String missingFileMessage() {
+    if (tpm().isLocked()) {
+      return TpmBinding.LOCKED;
+    }
     return describeFile()
         + " is missing"
         + (isBesideRing()
@@ -151,6 +158,10 @@ final class KeyRingPasswords {
     }
     RandomPassword password = RandomPassword.generate(random);
     createDirectory();
+    if (tpm().isLocked()) {
+      // The region has given up the ring that this password opened.
+      Files.delete(file);
+    }
     AtomicFile.createPrivate(file, password.text() + "\n");
     return Optional.of(password);
   }

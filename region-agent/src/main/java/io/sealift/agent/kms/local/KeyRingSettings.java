@@ -29,6 +29,7 @@ public record KeyRingSettings(
         Optional.empty());
   }
 
+  /** Looks at the password file, because it may be bound to the TPM at any time. */
   public KeyProtection.Kind kind() {
     if (vault.isPresent()) {
       return KeyProtection.Kind.VAULT;
@@ -36,6 +37,11 @@ public record KeyRingSettings(
     if (credential.isPresent()) {
       return KeyProtection.Kind.CREDENTIAL;
     }
-    return command.isPresent() ? KeyProtection.Kind.COMMAND : KeyProtection.Kind.PASSWORD_FILE;
+    if (command.isPresent()) {
+      return KeyProtection.Kind.COMMAND;
+    }
+    return new TpmBinding(passwordFile).isBound()
+        ? KeyProtection.Kind.TPM
+        : KeyProtection.Kind.PASSWORD_FILE;
   }
 }

@@ -11,6 +11,7 @@ import io.sealift.model.KeyRingId;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.message.KeyRingDifferences;
 import io.sealift.security.recovery.BackupSigner;
+import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -162,6 +163,29 @@ public final class RegionKeyRing {
             && expected.missingKeys(copy.ring()).isEmpty()
             && expected.accepted().needed().isEmpty();
     return isCurrent ? Optional.of(copy) : Optional.empty();
+  }
+
+  /**
+   * Lets the machine bind the password file to its TPM, if another machine has this password.
+   *
+   * @param keptElsewhere the {@linkplain KeyRingBackupCopy#fileHash hash} of a ring whose backup is
+   *     on another machine
+   * @return whether the binding still waits for such a backup
+   */
+  public boolean allowTpmBinding(Optional<String> keptElsewhere) throws IOException, KmsException {
+    KeyRingPasswords passwords = locator().passwords();
+    // Identify the file before reading it, so that a newer password cannot take its place.
+    Optional<String> file =
+        passwords.areInFile() ? passwords.tpm().waitingFile() : Optional.empty();
+    if (file.isEmpty()) {
+      return false;
+    }
+    if (!keptElsewhere.equals(Optional.of(persistentRing.copy().fileHash()))
+        || persistentRing.needsReseal()) {
+      return true;
+    }
+    passwords.tpm().allow(file.get());
+    return false;
   }
 
   /**

@@ -27,7 +27,7 @@ class HeadOfficeRestoreIT {
 
   @Test
   void theHeadOfficeReturnsFromTheFileThatABranchHasKept() throws Exception {
-    String[] anotherMachine = wrapperWithAnotherBootId();
+    String[] anotherMachine = wrapperWithAnotherBootId(work);
     Path first = DiskImages.writeSparse(work.resolve("first.raw"), 2, 1, 1);
     Path second = DiskImages.writeSparse(work.resolve("second.raw"), 2, 1, 2);
     try (JoinedSites sites = new JoinedSites(work, "127.0.0.1", "365d")) {
@@ -58,7 +58,7 @@ class HeadOfficeRestoreIT {
   /**
    * The head office sends no backup to a site on its own machine, which it knows by the boot id.
    */
-  private String[] wrapperWithAnotherBootId() throws IOException {
+  static String[] wrapperWithAnotherBootId(Path work) throws IOException {
     requirePrograms("unshare", "mount");
     Path id = Files.writeString(work.resolve("boot-id"), "the shop's machine");
     String script = "mount --bind \"$0\" /proc/sys/kernel/random/boot_id && exec \"$@\"";
