@@ -40,7 +40,8 @@ public final class RecoveryKeyOption {
   }
 
   /**
-   * Refuses the coordinator's own file, for a command that makes the coordinator delete it.
+   * Refuses the coordinator's own file, for a command that makes the coordinator delete it. Call
+   * this before the key is read, because reading closes the standard input.
    *
    * @throws CommandFailure with {@code REFUSED} if the key comes from that file
    */

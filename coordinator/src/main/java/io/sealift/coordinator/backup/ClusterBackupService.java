@@ -14,6 +14,7 @@ import io.sealift.protocol.api.BackupApi;
 import io.sealift.protocol.api.BackupApi.MachineBackupJson;
 import io.sealift.protocol.api.RefusedException;
 import io.sealift.protocol.message.AgentMessage;
+import io.sealift.protocol.message.AgentMessage.BackupsChecked;
 import io.sealift.protocol.view.ViewMessage;
 import io.sealift.runtime.file.AtomicFile;
 import io.sealift.runtime.file.Directories;
@@ -213,7 +214,7 @@ public final class ClusterBackupService implements AutoCloseable {
   /**
    * Whether the sites show that the cluster has no recovery key. A missing file does not show it:
    * the file may be lost, or in the directory of another coordinator, and the sites would refuse a
-   * second key.
+   * second key. A site that cannot read its key ring shows nothing, as its disk may be unmounted.
    */
   private boolean sitesKnowNoKey(
       Collection<RegionBackupStatus> regions, BackupClockReadings clock) {
@@ -225,7 +226,9 @@ public final class ClusterBackupService implements AutoCloseable {
     return regions.stream().allMatch(region -> region.ringId().isEmpty())
         || (!clock.monotonic().isBefore(firstRoundAt.orElseThrow().plus(REPORT_DELAY))
             && regions.stream()
-                .anyMatch(region -> region.isOnline() && region.report().isPresent()));
+                .anyMatch(region ->
+                    region.isOnline()
+                        && region.report().flatMap(BackupsChecked::keyRing).isPresent()));
   }
 
   private Map<SiteBackupSynchronizer, RegionBackupStatus> updateRegions(

@@ -53,8 +53,8 @@ public final class BackupCheckCommand extends ClientCommand {
 
   @Override
   protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
-    RecoveryKey key = recoveryKey.require(input());
     recoveryKey.requireCopy(client.call(BackupApi.GET_BACKUPS));
+    RecoveryKey key = recoveryKey.require(input());
     // Wait for machines that have no backup yet, because users run this command right after the
     // setup.
     BackupApi.BackupsJson status =

@@ -34,9 +34,9 @@ public final class BackupNewKeyCommand extends ClientCommand {
 
   @Override
   protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
-    Optional<RecoveryKey> oldKey = recoveryKey.read(input());
     BackupApi.BackupsJson backups = client.call(BackupApi.GET_BACKUPS);
     recoveryKey.requireCopy(backups);
+    Optional<RecoveryKey> oldKey = recoveryKey.read(input());
     if (oldKey.isEmpty() && backups.recoveryKeyFile().isPresent()) {
       throw CommandFailure.refused(
           "the cluster has a recovery key: take it from %s at the head office"

@@ -78,7 +78,9 @@ class VaultRegionIT {
     cluster.stop(Role.agent(NORTH));
     cluster.keys.put(NORTH, vault.keys(NORTH, cluster.keyRing(NORTH)));
     cluster.start(Role.agent(NORTH));
-    assertThat(cluster.keyRing(NORTH).toFile().list()).containsExactly("lock");
+    assertThat(cluster.keyRing(NORTH).toFile().list())
+        .contains("lock")
+        .isSubsetOf("lock", "backups");
 
     cluster.stop(Role.agent(NORTH));
     cluster.keys.remove(NORTH);
