@@ -54,6 +54,10 @@ public record ClientTunnels(
       Optional<Boolean> offersTunnel,
       Optional<QualifiedAgentId> tunnelAgent) {
     AgentDialers direct = new AgentDialers(primaryAddress, otherAddresses);
+    if (offersTunnel.orElse(false) || primaryAddress.host().equals(Urls.host(api))) {
+      // On the head office's machine, reading must not depend on the coordinator's tunnel.
+      direct = direct.withLoopbackFallback();
+    }
     return offersTunnel.orElse(false) && api.getScheme().equals("https")
         ? direct.withTunnelFallback(client().toHeadOfficeAgent(tunnelAgent))
         : direct;

@@ -23,6 +23,7 @@ import java.util.Optional;
  */
 public record BrokerConfig(
     String host,
+    Optional<String> bindHost,
     int port,
     Optional<Integer> localPort,
     Path dataDirectory,
@@ -33,6 +34,12 @@ public record BrokerConfig(
           ConfigType.TEXT,
           "Host name of the broker, for coordinators and agents. Its certificate contains this"
               + " name.");
+  public static final ConfigKey<String> BIND_HOST =
+      ConfigKey.optional(
+          "broker.bind-host",
+          ConfigType.TEXT,
+          "Address on which `broker.port` listens. Without it, that is every address, unless"
+              + " `broker.host` is `127.0.0.1`. `sealift server init` sets it to loopback.");
   public static final ConfigKey<Integer> PORT =
       ConfigKey.withDefault(
           "broker.port", ConfigType.integer(1, 65_535), "9092", "Port of the broker.");
@@ -53,11 +60,19 @@ public record BrokerConfig(
           "Directory `broker-1` that `sealift init certificates` created.");
 
   public static final List<ConfigKey<?>> KEYS =
-      List.of(HOST, PORT, LOCAL_PORT, DATA_DIRECTORY, CERTIFICATE_DIRECTORY, LogFormat.SETTING);
+      List.of(
+          HOST,
+          BIND_HOST,
+          PORT,
+          LOCAL_PORT,
+          DATA_DIRECTORY,
+          CERTIFICATE_DIRECTORY,
+          LogFormat.SETTING);
 
   public static BrokerConfig of(ConfigValues values) {
     return new BrokerConfig(
         values.get(HOST),
+        values.find(BIND_HOST),
         values.get(PORT),
         values.find(LOCAL_PORT),
         values.get(DATA_DIRECTORY),
@@ -65,7 +80,8 @@ public record BrokerConfig(
   }
 
   public BrokerConfig withPort(int newPort) {
-    return new BrokerConfig(host, newPort, localPort, dataDirectory, certificateDirectory);
+    return new BrokerConfig(
+        host, bindHost, newPort, localPort, dataDirectory, certificateDirectory);
   }
 
   /**
@@ -81,7 +97,12 @@ public record BrokerConfig(
         requireReadable(certificateDirectory.resolve(RoleCertificateFiles.AUTHORITIES));
     var _ = ReloadingCertificate.open(keyStore, Instant.now());
     return EmbeddedKafka.startSecured(
-        dataDirectory, host, port, localPort, new BrokerTlsSettings(keyStore, authorities));
+        dataDirectory,
+        host,
+        bindHost,
+        port,
+        localPort,
+        new BrokerTlsSettings(keyStore, authorities));
   }
 
   // Check the file before Kafka starts, because Kafka buries this error in hundreds of log lines.

@@ -67,12 +67,19 @@ public final class EmbeddedKafka implements AutoCloseable {
    *     a free one
    */
   public EmbeddedKafka(Path directory, int port) {
-    this(directory, KafkaServerProperties.LOOPBACK, port, Optional.empty(), Optional.empty());
+    this(
+        directory,
+        KafkaServerProperties.LOOPBACK,
+        Optional.empty(),
+        port,
+        Optional.empty(),
+        Optional.empty());
   }
 
   private EmbeddedKafka(
       Path directory,
       String host,
+      Optional<String> bindHost,
       int port,
       Optional<Integer> localPort,
       Optional<BrokerTlsSettings> security) {
@@ -85,7 +92,7 @@ public final class EmbeddedKafka implements AutoCloseable {
       this.port = port == 0 ? FreePortFinder.savedOrAny(directory.resolve(PORT_FILE)) : port;
       this.settings =
           KafkaServerProperties.of(
-              storage.data(), host, this.port, FreePortFinder.anyBut(this.port));
+              storage.data(), host, bindHost, this.port, FreePortFinder.anyBut(this.port));
     } catch (IOException e) {
       throw new UncheckedIOException(
           "cannot start kafka in %s: %s".formatted(directory, e.getMessage()), e);
@@ -110,8 +117,19 @@ public final class EmbeddedKafka implements AutoCloseable {
   public static EmbeddedKafka startSecured(
       Path directory, String host, int port, Optional<Integer> localPort, BrokerTlsSettings tls)
       throws IOException {
+    return startSecured(directory, host, Optional.empty(), port, localPort, tls);
+  }
+
+  static EmbeddedKafka startSecured(
+      Path directory,
+      String host,
+      Optional<String> bindHost,
+      int port,
+      Optional<Integer> localPort,
+      BrokerTlsSettings tls)
+      throws IOException {
     try {
-      return new EmbeddedKafka(directory, host, port, localPort, Optional.of(tls));
+      return new EmbeddedKafka(directory, host, bindHost, port, localPort, Optional.of(tls));
     } catch (UncheckedIOException e) {
       throw e.getCause();
     } catch (KafkaException e) {

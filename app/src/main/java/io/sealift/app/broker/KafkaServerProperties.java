@@ -7,6 +7,7 @@ import java.io.StringReader;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Properties;
 
 /** The settings of the embedded broker. It is a single node, both broker and controller. */
@@ -22,10 +23,12 @@ final class KafkaServerProperties {
    *
    * @param host the name for clients. If it is not {@link #LOOPBACK}, the broker listens on all
    *     addresses of the machine. The controller never does, because only this process uses it.
+   * @param bindHost the broker's only address, whatever its name
    */
-  static Map<String, String> of(Path logDirectory, String host, int brokerPort, int controllerPort)
+  static Map<String, String> of(
+      Path logDirectory, String host, Optional<String> bindHost, int brokerPort, int controllerPort)
       throws IOException {
-    String bindHost = host.equals(LOOPBACK) ? LOOPBACK : "0.0.0.0";
+    String address = bindHost.orElse(host.equals(LOOPBACK) ? LOOPBACK : "0.0.0.0");
     Properties defaults = new Properties();
     defaults.load(
         new StringReader(
@@ -37,7 +40,12 @@ final class KafkaServerProperties {
     settings.put(
         "listeners",
         "PLAINTEXT://%s:%d,%s://%s:%d"
-            .formatted(bindHost, brokerPort, CONTROLLER_LISTENER, LOOPBACK, controllerPort));
+            .formatted(
+                Endpoint.toUrlHost(address),
+                brokerPort,
+                CONTROLLER_LISTENER,
+                LOOPBACK,
+                controllerPort));
     settings.put("advertised.listeners", "PLAINTEXT://" + Endpoint.of(host, brokerPort));
     settings.put(
         "controller.quorum.voters", "%d@%s:%d".formatted(NODE_ID, LOOPBACK, controllerPort));

@@ -52,6 +52,7 @@ public record ServerSetup(
     SettingsFile agent) {
   public static final String API_PORT = "coordinator.port";
   public static final String REGIONS = "regions";
+  private static final String AGENT_BIND_HOST = "agent.bind-host";
 
   /**
    * Reads the site's settings, and generates initial settings for roles that are not set up yet.
@@ -64,6 +65,7 @@ public record ServerSetup(
     SettingsFile agent = new SettingsFile(Role.AGENT, layout);
     if (kafka.isNew()) {
       kafka.set(BrokerConfig.HOST.name(), host);
+      kafka.set(BrokerConfig.BIND_HOST.name(), loopbackFor(host));
     }
     if (coordinator.isNew()) {
       coordinator.set(REGIONS, region);
@@ -72,9 +74,18 @@ public record ServerSetup(
     }
     if (agent.isNew()) {
       agent.set(SettingsFile.HOST, host);
+      agent.set(AGENT_BIND_HOST, loopbackFor(host));
     }
     agent.setAgentIdentityIfMissing(region, AgentId.of(region, 1));
     return new ServerSetup(layout, host, kafka, coordinator, agent);
+  }
+
+  /**
+   * Returns the address on which Kafka and the agent of a new head office listen. Other machines
+   * reach both through the API's port.
+   */
+  private static String loopbackFor(String host) {
+    return Loopback.isLoopback(host) && !host.equalsIgnoreCase("localhost") ? host : "127.0.0.1";
   }
 
   public List<SettingsFile> roles() {
@@ -192,6 +203,8 @@ public record ServerSetup(
     replaceHost(agent, SettingsFile.KAFKA, oldHost);
     replaceHost(coordinator, CertificateAuthoritySettings.JOIN_KAFKA.name(), oldHost);
     keepKafkaLocal(true);
+    moveListener(kafka, BrokerConfig.BIND_HOST.name());
+    moveListener(agent, AGENT_BIND_HOST);
     // Save the newly chosen local port now, so that a rerun after a crash does not pick another.
     kafka.save();
     if (agent.get(SettingsFile.HOST).equals(oldHost)) {
@@ -207,6 +220,12 @@ public record ServerSetup(
             .formatted(host, oldHost),
         "  %s join %s".formatted(program, ShellQuoting.quoted(joinUrl())),
         "Each hypervisor must log in again, and then repeat its 'image follow' commands.");
+  }
+
+  private void moveListener(SettingsFile role, String bindSetting) throws IOException {
+    if (Loopback.isLoopback(role.get(bindSetting))) {
+      role.set(bindSetting, loopbackFor(host));
+    }
   }
 
   private boolean isBrokerReachable() {

@@ -100,7 +100,8 @@ class EmbeddedKafkaTest {
     assertThat(
             new BrokerTlsSettings(directory, directory)
                 .settings(
-                    KafkaServerProperties.of(directory, KafkaServerProperties.LOOPBACK, 1, 2)))
+                    KafkaServerProperties.of(
+                        directory, KafkaServerProperties.LOOPBACK, Optional.empty(), 1, 2)))
         .containsEntry("listeners", "SSL://127.0.0.1:1,CONTROLLER://127.0.0.1:2")
         .containsEntry("listener.security.protocol.map", "SSL:SSL,CONTROLLER:SSL")
         .containsEntry("ssl.client.auth", "required");

@@ -244,6 +244,22 @@ class ServerInitTest {
   }
 
   @Test
+  void aNewServerKeepsKafkaAndItsAgentOnLoopbackAndAnExistingOneKeepsItsAddresses()
+      throws IOException {
+    Path kafka = server().resolve("kafka.properties");
+    Path agent = server().resolve("region-agent.properties");
+    init("--host north.invalid --region north");
+    assertThat(kafka).content().contains("\nbroker.bind-host = 127.0.0.1\n");
+    assertThat(agent).content().contains("\nagent.bind-host = 127.0.0.1\n");
+
+    init("--host north.invalid --set broker.bind-host=0.0.0.0 --set agent.bind-host=0.0.0.0");
+    init("--host moved.invalid");
+
+    assertThat(kafka).content().contains("moved.invalid", "\nbroker.bind-host = 0.0.0.0\n");
+    assertThat(agent).content().contains("\nagent.bind-host = 0.0.0.0\n");
+  }
+
+  @Test
   void theServersOwnRolesNeverNeedItsName() throws IOException {
     init("--host localhost --region north");
 

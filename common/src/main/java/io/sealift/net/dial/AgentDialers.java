@@ -15,14 +15,16 @@ import java.util.function.Function;
  *
  * @param primaryEndpoint the control port at the agent's first address
  * @param tunnels the tunnel to each port, which is used if no address works
+ * @param triesLoopback whether the agent may run on this machine and listen only on loopback
  */
 public record AgentDialers(
     Endpoint primaryEndpoint,
     Optional<OtherAddresses> otherAddresses,
-    Optional<Function<PortKind, Tunnel>> tunnels) {
+    Optional<Function<PortKind, Tunnel>> tunnels,
+    boolean triesLoopback) {
 
   public AgentDialers(Endpoint primaryEndpoint, Optional<OtherAddresses> otherAddresses) {
-    this(primaryEndpoint, otherAddresses, Optional.empty());
+    this(primaryEndpoint, otherAddresses, Optional.empty(), false);
   }
 
   public static AgentDialers of(AgentMessage.AgentRegistered agent) {
@@ -30,7 +32,15 @@ public record AgentDialers(
   }
 
   public AgentDialers withTunnelFallback(Function<PortKind, Tunnel> fallback) {
-    return new AgentDialers(primaryEndpoint, otherAddresses, Optional.of(fallback));
+    return new AgentDialers(primaryEndpoint, otherAddresses, Optional.of(fallback), triesLoopback);
+  }
+
+  /**
+   * Also tries the loopback address, for the head office's agent. An agent that announces other
+   * addresses listens on them, so it needs no such route.
+   */
+  public AgentDialers withLoopbackFallback() {
+    return new AgentDialers(primaryEndpoint, otherAddresses, tunnels, otherAddresses.isEmpty());
   }
 
   public Dialer control() {
@@ -38,7 +48,9 @@ public record AgentDialers(
     int port = otherAddresses.flatMap(OtherAddresses::controlPort).orElse(primaryEndpoint.port());
     otherAddresses.ifPresent(
         addresses -> addresses.hosts().forEach(host -> endpoints.add(new Endpoint(host, port))));
-    return addTunnelFallback(Dialer.of(endpoints), PortKind.CONTROL);
+    Dialer direct = Dialer.of(endpoints);
+    return addTunnelFallback(
+        triesLoopback ? direct.withLoopbackFallback() : direct, PortKind.CONTROL);
   }
 
   /**

@@ -89,7 +89,8 @@ public final class ApiServer implements AutoCloseable {
     var webhooks = new HttpWebhookTransport(new ProxySettings(System.getenv()));
     this.rest = RestApi.start(services, workers, settings.maxEventStreams(), webhooks);
     KeyCheckClient keyCheckClient =
-        new KeyCheckClient(services.agents(), services.tickets(), services.runtime());
+        new KeyCheckClient(
+            services.agents(), services.tickets(), services.runtime(), services.tunnels().local());
     Function<SessionCookie, Routes> routesFor =
         sessionCookie -> rest.routes(sessionCookie, keyCheckClient::checkKey);
     RpcServer rpc = newRpcServer(rest.pipeline(), services);

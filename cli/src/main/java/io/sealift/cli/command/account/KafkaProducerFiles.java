@@ -120,6 +120,12 @@ final class KafkaProducerFiles {
                 "Add the login of a Kafka user to the settings, and give that user its ACLs: "
                     + command)
             .orElse("To try them, run in that directory: kcat -F librdkafka.properties -L"));
+    if (kafka.grantCommand().isEmpty()
+        && !kafka.bootstrapServers().matches("(127\\.|localhost:).*")) {
+      messages.accept(
+          "If the head office has the built-in Kafka, open its port there once: sealift server init"
+              + " --host HOST --set broker.bind-host=0.0.0.0");
+    }
     return Map.of("directory", directory.toString());
   }
 

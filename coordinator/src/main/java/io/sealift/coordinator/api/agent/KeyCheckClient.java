@@ -1,7 +1,9 @@
 package io.sealift.coordinator.api.agent;
 
 import io.sealift.coordinator.progress.LiveAgents;
+import io.sealift.coordinator.tunnel.LocalTargets;
 import io.sealift.model.FailureCode;
+import io.sealift.model.QualifiedAgentId;
 import io.sealift.model.RegionId;
 import io.sealift.model.TraceParent;
 import io.sealift.model.digest.Hashes;
@@ -37,9 +39,19 @@ public final class KeyCheckClient {
   private final LiveAgents agents;
   private final TicketSigner tickets;
   private final InstantSource clock;
-  private final PinnedTlsClientCache clients = new PinnedTlsClientCache(AgentDialers::of);
+  private final PinnedTlsClientCache clients;
 
-  public KeyCheckClient(LiveAgents agents, TicketSigner tickets, InstantSource clock) {
+  public KeyCheckClient(
+      LiveAgents agents, TicketSigner tickets, InstantSource clock, LocalTargets local) {
+    this.clients =
+        new PinnedTlsClientCache(agent ->
+            local
+                    .agent()
+                    .filter(own ->
+                        own.id().equals(new QualifiedAgentId(agent.region(), agent.agentId())))
+                    .isPresent()
+                ? AgentDialers.of(agent).withLoopbackFallback()
+                : AgentDialers.of(agent));
     this.agents = agents;
     this.tickets = tickets;
     this.clock = clock;

@@ -88,7 +88,7 @@ final class Fleet implements AutoCloseable {
   /** Sets the head office up, and returns when its agent is online. */
   void open() throws IOException, InterruptedException {
     String init =
-        "server init --json --host %s --region %s --dir"
+        "server init --json --host %s --region %s --set agent.bind-host=0.0.0.0 --dir"
             .formatted(HEAD_OFFICE_ADDRESS, HEAD_OFFICE);
     run(init, directory.resolve(HEAD_OFFICE));
     headOffice.start();

@@ -103,7 +103,10 @@ public final class TwoSites implements AutoCloseable {
     configure(office, OFFICE_ADDRESS);
     configure(branch, BRANCH_ADDRESS);
     DelayedLink.connect(office.host(), branch.host());
-    run(office, "server init --json --region north --dir north --host " + OFFICE_ADDRESS);
+    run(
+        office,
+        "server init --json --region north --dir north --set agent.bind-host=0.0.0.0 --host "
+            + OFFICE_ADDRESS);
     startServer(OFFICE, office, "region-agent");
     startServer(CONTROL, office, "kafka");
     startServer(CONTROL, office, "coordinator");

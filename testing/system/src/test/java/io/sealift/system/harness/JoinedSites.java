@@ -7,6 +7,7 @@ import io.sealift.client.report.CommandFailure;
 import io.sealift.net.dial.ProxySettings;
 import io.sealift.net.tunnel.TunnelClient;
 import io.sealift.net.tunnel.TunnelCredentials;
+import io.sealift.runtime.config.Loopback;
 import io.sealift.security.authority.RoleCertificateFiles;
 import io.sealift.system.process.SavedBackup;
 import io.sealift.system.process.SealiftProcess;
@@ -41,6 +42,10 @@ public final class JoinedSites extends ProcessCluster {
                     .formatted(host, apiPort, kafkaPort, certificateLifetime)))
             .path("recoveryKey")
             .asText();
+    if (!Loopback.isLoopback(host)) {
+      // The test's firewall decides which ports other machines reach.
+      configureServer("broker.bind-host=0.0.0.0", "agent.bind-host=0.0.0.0");
+    }
   }
 
   /** Repeats {@code server init} with settings such as {@code NAME=VALUE}. Restarts nothing. */

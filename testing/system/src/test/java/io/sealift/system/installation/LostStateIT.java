@@ -33,6 +33,10 @@ class LostStateIT {
   private static final String JOURNAL =
       "journal=$(ls /var/lib/sealift/kafka/data/sealift.journal-0/*.log | tail -1)";
 
+  private static final String READABLE_FILES =
+      "find /etc/sealift /var/lib/sealift ~/.config/sealift -type f -exec runuser -u nobody --"
+          + " sh -c 'for file; do if [ -r \"$file\" ]; then echo \"$file\"; fi; done' sh {} +";
+
   private Optional<Lab> lab = Optional.empty();
 
   private Machine office() {
@@ -71,6 +75,35 @@ class LostStateIT {
     if (lab.isPresent()) {
       lab.get().close();
     }
+  }
+
+  @Test
+  @Order(0)
+  void onlyTheHeadOfficesOnePortAndTheAgentOfASiteListenBeyondLoopback() {
+    assertThat(publicPorts(office())).containsExactly(443);
+    assertThat(publicPorts(shop())).containsExactlyInAnyOrder(9102, 9103);
+  }
+
+  @Test
+  @Order(0)
+  void otherUsersReadNoKeyLoginImageOrBackup() {
+    for (Machine machine : List.of(office(), shop())) {
+      assertThat(machine.run(READABLE_FILES).lines())
+          .allMatch(file -> file.matches("/etc/sealift/[a-z-]+\\.properties"));
+    }
+  }
+
+  @Test
+  @Order(0)
+  void theHeadOfficesMachineReadsItsImagesWithoutTheCoordinator() {
+    String export = "sealift image export web --region north --output own.raw --force";
+    office().run(export, "systemctl stop sealift-coordinator");
+    try {
+      office().run(export, "cmp own.raw /mnt/1.raw");
+    } finally {
+      office().run("systemctl start sealift-coordinator");
+    }
+    await().untilAsserted(() -> office().run("sealift status | grep -E '^shop +1 '"));
   }
 
   @Test
@@ -128,6 +161,17 @@ class LostStateIT {
             assertThat(office().run("sealift region set shop --max-offline none"))
                 .doesNotContain("keeps its earlier"));
     assertRefused("host");
+  }
+
+  /** Returns the TCP ports on which Sealift's user listens at an address other than loopback. */
+  private static List<Integer> publicPorts(Machine machine) {
+    return machine
+        .run(
+            "cat /proc/net/tcp* | awk -v user=$(id -u sealift)"
+                + " '$4 == \"0A\" && $8 == user && $2 !~ /0100007F:|^0+1000000:/ { print $2 }'")
+        .lines()
+        .map(address -> Integer.parseInt(address.substring(address.indexOf(':') + 1), 16))
+        .toList();
   }
 
   /** Kills the head office's services, changes their files, and starts them. */

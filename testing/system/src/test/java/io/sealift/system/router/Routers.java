@@ -53,7 +53,9 @@ final class Routers extends MachineCluster {
         OFFICE,
         "pre iifname wan ip daddr 10.215.1.2 tcp dport { 8080, 9092, 9102, 9103 } dnat to"
             + " 192.168.1.10");
-    office("server init --host north.example --region north --dir site");
+    office(
+        "server init --host north.example --region north --dir site"
+            + " --set broker.bind-host=0.0.0.0 --set agent.bind-host=0.0.0.0");
     launch(Role.KAFKA);
     launch(Role.COORDINATOR);
     start(Role.agent(OFFICE));
