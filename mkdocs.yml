@@ -57,7 +57,6 @@ nav:
       - docs/reference/audit-and-traces.md
       - docs/reference/commands.md
       - docs/reference/compatibility.md
-      - docs/reference/containers.md
       - docs/reference/configuration.md
       - docs/reference/kafka.md
       - docs/reference/metrics.md

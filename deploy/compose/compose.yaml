@@ -228,6 +228,10 @@ x-agent-environment: &agent-environment
   SEALIFT_AGENT_BLOCK_PORT: 9103
   SEALIFT_AGENT_STORE_DIRECTORY: /var/lib/sealift/store
   SEALIFT_AGENT_KEY_RING_DIRECTORY: /var/lib/sealift/keys
+  SEALIFT_KEYS_PASSWORD_FILE: &password-file /var/lib/sealift/password/password
+  # For the entry point of the image.
+  MOVE_PASSWORD_FROM: /var/lib/sealift/keys/password
+  MOVE_PASSWORD_TO: *password-file
   SEALIFT_LOG_AUDIT_FILE: /var/lib/sealift/audit/
 
 services:
@@ -419,6 +423,7 @@ services:
     volumes:
       - store:/var/lib/sealift/store
       - keys:/var/lib/sealift/keys
+      - password:/var/lib/sealift/password
       - audit:/var/lib/sealift/audit
       - tls-agent:/var/lib/sealift/tls
     networks:
@@ -432,6 +437,7 @@ services:
     volumes:
       - store-north:/var/lib/sealift/store
       - keys-north:/var/lib/sealift/keys
+      - password-north:/var/lib/sealift/password
       - audit-north:/var/lib/sealift/audit
       - tls-agent-north:/var/lib/sealift/tls
     networks:
@@ -445,6 +451,7 @@ services:
     volumes:
       - store-south:/var/lib/sealift/store
       - keys-south:/var/lib/sealift/keys
+      - password-south:/var/lib/sealift/password
       - audit-south:/var/lib/sealift/audit
       - tls-agent-south:/var/lib/sealift/tls
     networks:
@@ -458,11 +465,29 @@ services:
     volumes:
       - store-west:/var/lib/sealift/store
       - keys-west:/var/lib/sealift/keys
+      - password-west:/var/lib/sealift/password
       - audit-west:/var/lib/sealift/audit
       - tls-agent-west:/var/lib/sealift/tls
     networks:
       region-west: { aliases: [agents.region] }
       backbone:
+
+  # Creates the password of Prometheus and Grafana, and saves it as client/monitoring.password.
+  init-monitoring-password:
+    <<: *init
+    entrypoint: [bash, /etc/sealift/start-monitoring-password]
+    # Three users get a file each.
+    user: "0:0"
+    cap_add: [CHOWN, DAC_OVERRIDE, SETGID, SETUID]
+    network_mode: none
+    volumes:
+      - ./start-monitoring-password:/etc/sealift/start-monitoring-password:ro
+      - ../prometheus/create-password:/etc/sealift/create-password:ro
+      - monitoring-password:/monitoring
+      - ${SEALIFT_CLIENT:-./client}:/client
+    depends_on:
+      # It builds the image.
+      init-certificates: { condition: service_completed_successfully }
 
   prometheus:
     <<: *common
@@ -476,7 +501,9 @@ services:
       - --storage.tsdb.retention.time=15d
       # Without TLS, so only in a network with Grafana.
       - --web.listen-address=prometheus.dashboards:9090
+      - --web.config.file=/etc/prometheus/login/web.yml
     volumes:
+      - monitoring-password:/etc/prometheus/login:ro
       - ./prometheus.yml:/etc/prometheus/prometheus.yml:ro
       - ./prometheus-${SEALIFT_OWN_REGION:+own-}agents.yml:/etc/prometheus/agents.yml:ro
       - ../prometheus/rules:/etc/prometheus/rules:ro
@@ -490,11 +517,12 @@ services:
       edge:
       # Docker publishes ports in the first external network, in the order of names.
       dashboards: { aliases: [prometheus.dashboards] }
-    depends_on:
-      init-certificates: { condition: service_completed_successfully }
+    depends_on: &after-password
+      init-monitoring-password: { condition: service_completed_successfully }
     ports: ["127.0.0.1:${SEALIFT_PROMETHEUS_PORT:-9090}:9090"]
     healthcheck:
-      test: ["CMD", "wget", "-Y", "off", "-q", "-O", "/dev/null", "http://prometheus.dashboards:9090/-/ready"]
+      # Expects a refusal, because each user of this machine could read a password in the check's arguments.
+      test: ["CMD-SHELL", "wget -Y off -q -O /dev/null http://prometheus.dashboards:9090/-/ready 2>&1 | grep -q ' 401 '"]
       <<: *health
 
   grafana:
@@ -513,12 +541,16 @@ services:
       GF_ANALYTICS_CHECK_FOR_UPDATES: "false"
       GF_ANALYTICS_CHECK_FOR_PLUGIN_UPDATES: "false"
       GF_PLUGINS_PREINSTALL_DISABLED: "true"
-      # Read-only for everybody on this machine, so there is no password.
-      GF_AUTH_ANONYMOUS_ENABLED: "true"
-      GF_AUTH_ANONYMOUS_ORG_ROLE: Viewer
-      GF_AUTH_DISABLE_LOGIN_FORM: "true"
-      GF_SECURITY_DISABLE_INITIAL_ADMIN_CREATION: "true"
+      # Grafana reads the file, and stops if it cannot. It creates the user "admin" in each database without users.
+      GF_SECURITY_ADMIN_PASSWORD: &monitoring-password $$__file{/etc/sealift/login/password}
+      SEALIFT_PROMETHEUS_PASSWORD: *monitoring-password
+      GF_USERS_LOGIN_HINT: admin
+      GF_USERS_PASSWORD_HINT: in client/monitoring.password
+      # Grafana's own metrics would need no login.
+      GF_METRICS_ENABLED: "false"
+    depends_on: *after-password
     volumes:
+      - monitoring-password:/etc/sealift/login:ro
       - ../grafana/provisioning:/etc/grafana/provisioning:ro
       - ../grafana/dashboards:/etc/sealift/dashboards:ro
       - grafana:/var/lib/grafana
@@ -569,7 +601,7 @@ services:
 # An agent reaches Kafka in its region's network. On the backbone, it reaches the agents of other regions and the proxy.
 # Only the coordinators, the command line and containers with published ports are in an external network. Ports are
 # published on 127.0.0.1, except that of the API if there is a public host. Kafka, the API and the management ports use
-# TLS. Prometheus and Grafana use none. They share a separate network, so their data does not leave the machine.
+# TLS. Prometheus and Grafana use none, but ask for a password and share a separate network.
 networks:
   quorum: { internal: true }
   region: { internal: true }
@@ -594,6 +626,11 @@ volumes:
   keys-north:
   keys-south:
   keys-west:
+  # The passwords of the key rings.
+  password:
+  password-north:
+  password-south:
+  password-west:
   audit-coordinator:
   audit:
   audit-north:
@@ -611,5 +648,6 @@ volumes:
   tls-producer:
   tls-monitor:
   tls-admin:
+  monitoring-password:
   prometheus:
   grafana:

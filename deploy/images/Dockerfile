@@ -20,8 +20,8 @@ ARG DEBIAN_FRONTEND=noninteractive
 # openssh-client:  ssh-keygen signs versions with a publisher's key
 # qemu-utils:      qemu-img converts disk files
 # bubblewrap:      the sandbox of qemu-img in containers that may create namespaces; others use Landlock
-# util-linux:      setpriv and prlimit, for that sandbox and for the command line's container
-# The scripts also use bash, coreutils, findutils, grep and sed, which are essential packages of every Debian.
+# util-linux:      setpriv and prlimit, for that sandbox and for the command line's container; flock
+# The scripts also use bash, coreutils, findutils, grep, sed and Perl, which are essential packages of every Debian.
 RUN apt-get install --update -y --no-install-recommends bubblewrap curl hostname openssh-client qemu-utils util-linux \
   && apt-get dist-clean
 COPY --from=build /sealift/app/target/lib/*.jar /opt/sealift/lib/
@@ -46,11 +46,12 @@ RUN echo '-XX:SharedArchiveFile=/opt/sealift/sealift.jsa' >>/opt/sealift/java.ar
 # ssh-keygen refuses a user without a name. The name "sealift" would make root's commands act as in the Debian package.
 RUN useradd --uid 1000 --user-group --create-home app
 # A new volume gets the owner of the directory that it is mounted on, and a copy of its contents. Docker fails if
-# two containers make that copy at once. So only "authority" has contents, which init-certificates mounts first.
+# two containers make that copy at once. So only "authority" and "site" have contents, which init-certificates and
+# "join" mount first.
 # Each volume of init-certificates needs its directory here. Otherwise the volume belongs to root until Docker creates
 # another container that mounts it.
 WORKDIR /var/lib/sealift
-RUN install -d -o 1000 -g 1000 -m 700 . coordinator store keys audit site \
+RUN install -d -o 1000 -g 1000 -m 700 . coordinator store keys password audit site site/key-ring \
   && install -d -o 1000 -g 1000 -m 755 tls authority \
   && cd authority \
   && install -d -o 1000 -g 1000 -m 755 admin broker-1 broker-2 broker-3 coordinator monitor producer \

@@ -72,16 +72,13 @@ WORKDIR /prometheus
 ENTRYPOINT ["/bin/prometheus"]
 CMD ["--config.file=/etc/prometheus/prometheus.yml", "--storage.tsdb.path=/prometheus"]
 
-# Debian has no Grafana. This stand-in only answers the health check.
+# Debian has no Grafana. This stand-in only answers the health check and asks for the password.
 FROM busybox AS grafana
 ENV GF_PATHS_DATA=/var/lib/grafana GF_PATHS_HOME=/usr/share/grafana GF_PATHS_PROVISIONING=/etc/grafana/provisioning
 COPY --chmod=755 grafana/run.sh /
 WORKDIR $GF_PATHS_HOME
 RUN echo grafana:x:472:0::/home/grafana:/bin/false >>/etc/passwd \
-  && install -d -o 472 -g 0 -m 777 $GF_PATHS_DATA $GF_PATHS_PROVISIONING \
-  && mkdir -p public/api \
-  && echo '{"standIn": true}' >public/api/health \
-  && echo 'A stand-in without dashboards: the image of Grafana could not be pulled.' >public/index.html
+  && install -d -o 472 -g 0 -m 777 $GF_PATHS_DATA $GF_PATHS_PROVISIONING
 USER 472
 EXPOSE 3000
 ENTRYPOINT ["/run.sh"]

@@ -18,6 +18,12 @@ x-common: &common
   security_opt: ["no-new-privileges:true"]
   mem_limit: 512m
 
+# For the entry point of the image. The volume "password" hides a password that release 0.3.0 has left in "site", so
+# both services mount "site" a second time.
+x-move-password: &move-password
+  MOVE_PASSWORD_FROM: /mnt/site/key-ring/password
+  MOVE_PASSWORD_TO: /var/lib/sealift/site/key-ring/password
+
 services:
   agent:
     <<: *common
@@ -26,10 +32,14 @@ services:
     # An agent lets its tasks run for 20 more seconds.
     stop_grace_period: 30s
     environment:
+      <<: *move-password
       JVM_OPTIONS: -Xms128m -Xmx192m -XX:MaxDirectMemorySize=96m -XX:+UseSerialGC ${SEALIFT_JVM_OPTIONS:-}
     # The libraries for encryption and compression unpack native code there.
     tmpfs: ["/tmp:exec,size=64m"]
-    volumes: ["site:/var/lib/sealift/site"]
+    volumes:
+      - site:/var/lib/sealift/site
+      - password:/var/lib/sealift/site/key-ring
+      - site:/mnt/site
     logging:
       driver: json-file
       options: { max-size: 10m, max-file: "3" }
@@ -54,6 +64,7 @@ services:
     user: "0:0"
     cap_add: [CHOWN, DAC_OVERRIDE, SETGID, SETPCAP, SETUID]
     environment:
+      <<: *move-password
       JVM_OPTIONS: -Xmx256m -XX:+UseSerialGC
       SEALIFT_COMMAND: docker compose run --rm sealift
       # Those of the caller.
@@ -64,6 +75,8 @@ services:
     volumes:
       - ./start-command-line:/etc/sealift/start-command-line:ro
       - site:/var/lib/sealift/site
+      - password:/var/lib/sealift/site/key-ring
+      - site:/mnt/site
       - login:/login
       - ${SEALIFT_FILES:-../files}:/files
       # Unpacked and converted disks do not fit into memory. "run --rm" deletes this volume.
@@ -72,5 +85,7 @@ services:
 volumes:
   # The settings, the certificate, the key ring and the store.
   site:
+  # The key ring's password.
+  password:
   # The agent cannot read the login.
   login:

@@ -7,11 +7,13 @@ import io.sealift.net.kafka.Topics;
 import io.sealift.security.authority.LoginString;
 import io.sealift.system.cluster.ClusterClient;
 import io.sealift.system.harness.ComposeCluster;
+import io.sealift.system.harness.Unchecked;
 import io.sealift.system.installation.PageCommands;
 import io.sealift.system.process.Shell;
 import io.sealift.system.process.Terminal;
 import java.io.IOException;
 import java.io.Reader;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -64,10 +66,69 @@ class ComposeProducerIT {
             "sum without (month) (sealift_region_received_bytes{region='south'}) >= 2^26")) {
       Awaitility.await(query).atMost(ComposeCluster.TIMEOUT).until(() -> prometheus.answers(query));
     }
-    for (String broker : List.of("kafka-1", "kafka-2", "kafka-3")) {
-      assertThat(cluster.docker().call("port", cluster.containers(broker).get(0)))
-          .matches("9095/tcp -> 127.0.0.1:\\d+");
+    assertOnlyLoopbackIsPublished(cluster);
+    assertMonitoringAsksForThePassword(cluster);
+    assertSecretsArePrivate(cluster);
+    assertABackupRestoresAKeyRing(cluster);
+  }
+
+  private static void assertOnlyLoopbackIsPublished(ComposeCluster cluster) {
+    assertThat(
+            cluster.containers().stream().flatMap(id -> cluster.docker().call("port", id).lines()))
+        .map(line -> line.replaceFirst("/tcp -> 127\\.0\\.0\\.1:\\d+$", ""))
+        .containsExactlyInAnyOrder("3000", "8080", "9090", "9095", "9095", "9095");
+  }
+
+  private static void assertMonitoringAsksForThePassword(ComposeCluster cluster)
+      throws IOException {
+    String password = Files.readString(cluster.monitoringPassword()).strip();
+    for (URI url :
+        List.of(
+            cluster.published("http", "prometheus", 9090).resolve("/api/v1/labels"),
+            cluster.published("http", "grafana", 3000).resolve("/api/search"))) {
+      assertThat(ComposePrometheus.get(url, "").statusCode()).as("%s", url).isEqualTo(401);
+      assertThat(ComposePrometheus.get(url, "admin").statusCode()).as("%s", url).isEqualTo(401);
+      assertThat(ComposePrometheus.get(url, password).statusCode()).as("%s", url).isEqualTo(200);
     }
+    for (String service : List.of("prometheus", "grafana")) {
+      assertThat(cluster.compose("exec", "-T", service, "cat", "/proc/1/status"))
+          .containsPattern("Uid:(\\s+[1-9]\\d*){4}");
+      assertThat(cluster.docker().call("inspect", cluster.containers(service).getFirst()))
+          .doesNotContain(password);
+    }
+  }
+
+  private void assertSecretsArePrivate(ComposeCluster cluster) throws IOException {
+    assertThat(Files.getPosixFilePermissions(cluster.monitoringPassword()))
+        .isEqualTo(PosixFilePermissions.fromString("rw-------"));
+    cluster.shell(
+        directory,
+        """
+        inside() { docker compose exec -T "$@"; }
+        test "$(inside coordinator-1 stat -c %a coordinator/recovery.key)" = 600
+        test "$(inside grafana sh -c 'stat -c %a /etc/sealift/login/*' | uniq)" = 600
+        test "$(inside agent-north find keys store password -type f -name 'password*' -printf '%p %m')" = 'password/password 600'
+        test "$(inside agent-north stat -c %m password/password)" = /var/lib/sealift/password
+        test -z "$(grep -rl 'PRIVATE KEY' files | xargs -I@ find @ -perm /077)"
+        """);
+  }
+
+  /** Restores into empty directories, because other tests need the cluster. */
+  private void assertABackupRestoresAKeyRing(ComposeCluster cluster) {
+    cluster.shell(
+        directory,
+        """
+        %s >recovery.key
+        "$(dirname "$COMPOSE_FILE")/backup" sealift.backup
+        chmod 644 sealift.backup
+        docker compose run --rm --no-deps -T --volume "$PWD/sealift.backup:/tmp/sealift.backup:ro" --entrypoint bash \\
+          -e SEALIFT_AGENT_STORE_DIRECTORY=/tmp/store -e SEALIFT_AGENT_KEY_RING_DIRECTORY=/tmp/keys \\
+          -e SEALIFT_KEYS_PASSWORD_FILE=/tmp/password/password agent-north -c \\
+          'sealift restore /tmp/sealift.backup --recovery-key - && cmp /tmp/password/password password/password' <recovery.key
+        """
+            .formatted(
+                Unchecked.get(() ->
+                    PageCommands.find("guides/containers.md", "cat coordinator/recovery.key"))));
   }
 
   @Test

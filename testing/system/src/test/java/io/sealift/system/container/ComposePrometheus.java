@@ -13,7 +13,9 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.time.Duration;
+import java.util.Base64;
 import java.util.stream.StreamSupport;
 
 /** Asks the Prometheus of the cluster. */
@@ -33,15 +35,23 @@ public record ComposePrometheus(ComposeCluster cluster) {
   }
 
   public JsonNode ask(String what) throws IOException {
-    URI prometheus = cluster.published("http", "prometheus", 9090);
-    HttpRequest request =
-        HttpRequest.newBuilder(prometheus.resolve("/api/v1/" + what))
-            .timeout(Duration.ofSeconds(20))
-            .build();
+    HttpResponse<String> answer =
+        get(
+            cluster.published("http", "prometheus", 9090).resolve("/api/v1/" + what),
+            Files.readString(cluster.monitoringPassword()).strip());
+    assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
+    return StrictJson.mapper().readTree(answer.body());
+  }
+
+  /** Sends a request as the user "admin", or without a user if the password is empty. */
+  static HttpResponse<String> get(URI url, String password) throws IOException {
+    HttpRequest.Builder request = HttpRequest.newBuilder(url).timeout(Duration.ofSeconds(20));
+    if (!password.isEmpty()) {
+      byte[] login = ("admin:" + password).getBytes(StandardCharsets.UTF_8);
+      request.header("Authorization", "Basic " + Base64.getEncoder().encodeToString(login));
+    }
     try {
-      HttpResponse<String> answer = HTTP.send(request, HttpResponse.BodyHandlers.ofString());
-      assertThat(answer.statusCode()).as(answer.body()).isEqualTo(200);
-      return StrictJson.mapper().readTree(answer.body());
+      return HTTP.send(request.build(), HttpResponse.BodyHandlers.ofString());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new IllegalStateException("interrupted", e);

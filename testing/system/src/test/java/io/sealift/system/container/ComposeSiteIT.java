@@ -32,7 +32,6 @@ import org.junit.jupiter.api.io.TempDir;
 @OnContainers
 class ComposeSiteIT {
   private static final Path GUIDE = Path.of("../../docs/guides/containers.md");
-  private static final Path REFERENCE = Path.of("../../docs/reference/containers.md");
   private static final Path COMPOSE = Path.of("../../deploy/compose").toAbsolutePath().normalize();
   private static final int MEBIBYTES = 12;
 
@@ -98,13 +97,14 @@ class ComposeSiteIT {
             + " web --to all --keep 5");
     awaitInBothRegions(1);
     assertAtSite(1);
-    atSite("docker compose down && docker compose up --detach --wait");
+    restartWithThePasswordsWhereRelease030HasThem();
     importThroughThePublicPort(2);
     assertFollowGets(2);
     releaseWithout("coordinator-1", 3);
     releaseWithout("coordinator-2 kafka-1", 4);
 
     atHeadOffice(commands(GUIDE, "Backing up the containers"));
+    atHeadOffice("docker compose exec -T coordinator-1 test ! -e coordinator/recovery.key");
     collectLogs();
     atHeadOffice("./cluster down --volumes --timeout 0");
     atHeadOffice(commands(GUIDE, "Restore the head office on a new machine"));
@@ -143,6 +143,23 @@ class ComposeSiteIT {
     atSite(commands.get(1).replaceFirst("sealift join.*", line.strip()));
     atSite(commands.get(2));
     assertThat(atHeadOffice("docker compose ps --quiet")).isEqualTo(before);
+  }
+
+  private void restartWithThePasswordsWhereRelease030HasThem() {
+    atSite(
+        """
+        docker compose exec -T agent mv site/key-ring/password /mnt/site/key-ring
+        docker compose down
+        docker volume rm ${COMPOSE_PROJECT_NAME}_password
+        docker compose up --detach --wait
+        docker compose exec -T agent test -s site/key-ring/password -a ! -e /mnt/site/key-ring/password
+        """);
+    atHeadOffice(
+        """
+        docker compose exec -T agent mv password/password keys
+        ./replace agent
+        docker compose exec -T agent test -s password/password -a ! -e keys/password
+        """);
   }
 
   private Path disk(int version) {
@@ -229,7 +246,7 @@ class ComposeSiteIT {
     atHeadOffice(
         "docker compose rm --stop --force kafka-{1,2,3} && docker volume rm"
             + " ${COMPOSE_PROJECT_NAME}_kafka-{1,2,3}");
-    atHeadOffice(commands(REFERENCE, "Restoring the containers"));
+    atHeadOffice(commands(GUIDE, "Restore only Kafka"));
     // This version is newer than the backup, so it comes from the lists of the stores.
     awaitInBothRegions(5);
   }

@@ -97,11 +97,20 @@ public final class ComposeCluster implements Cluster {
     boolean started = false;
     try {
       cluster.compose("up", "--build", "--detach", "--wait");
+      // The README's command alone must lead to backups.
+      Awaitility.await("the first backup")
+          .atMost(TIMEOUT)
+          .pollInterval(Duration.ofSeconds(2))
+          .until(() ->
+              cluster
+                  .compose("exec", "-T", "coordinator-1", "find", "coordinator")
+                  .contains(".backup"));
       String printed = cluster.script("cluster", "up", "--no-build");
       assertThat(printed)
           .contains(
               cluster.endpoint() + "/console/",
-              cluster.published("http", "grafana", 3000).toString());
+              cluster.published("http", "grafana", 3000).toString(),
+              absolute(cluster.monitoringPassword()));
       // Only now is the cluster new. The tests then break it in many ways.
       ComposePrometheus prometheus = new ComposePrometheus(cluster);
       Awaitility.await("a new cluster without alerts")
@@ -198,6 +207,11 @@ public final class ComposeCluster implements Cluster {
   /** Whom users of the API trust. */
   private Path authorities() {
     return client.resolve("ca.pem");
+  }
+
+  /** The file with the password of Prometheus and Grafana. */
+  public Path monitoringPassword() {
+    return client.resolve("monitoring.password");
   }
 
   /** The directory that the command line's container sees as its own. */
