@@ -116,7 +116,7 @@ final class ProblemsTest extends ProblemsFixture {
     String page = Files.readString(Path.of("../docs/reference/alerts.md"));
 
     assertThat(ProblemCode.values())
-        .allSatisfy(code -> assertThat(page).contains("| `%s` |".formatted(code)));
+        .allSatisfy(code -> assertThat(page).contains("\n### %s\n".formatted(code)));
   }
 
   @Test

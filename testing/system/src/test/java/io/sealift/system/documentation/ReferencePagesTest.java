@@ -66,6 +66,18 @@ class ReferencePagesTest {
   }
 
   @Test
+  void theProblemsAndAlertsAreUpToDate() throws IOException {
+    partIsUpToDate("reference/alerts.md", "problems", AlertsPage.problems());
+    partIsUpToDate("reference/alerts.md", "alerts", AlertsPage.alerts());
+  }
+
+  @Test
+  void theTopicsAndRightsOfKafkaAreUpToDate() throws IOException {
+    partIsUpToDate("reference/kafka.md", "topics", KafkaPage.topics());
+    partIsUpToDate("reference/kafka.md", "rights", KafkaPage.rights());
+  }
+
+  @Test
   void theOpenApiDocumentAndItsPageAreUpToDate() throws IOException {
     String document = OpenApiPage.write(Path.of("../.."));
 

@@ -72,8 +72,8 @@ class RulesAndDashboardsTest {
     List<String> names = alerts().stream().map(Named::getName).toList();
 
     assertThat(Files.readAllLines(ObservabilityFiles.DOCS.resolve("reference/alerts.md")))
-        .filteredOn(line -> line.startsWith("## Sealift"))
-        .containsExactlyElementsOf(names.stream().map(name -> "## " + name).toList());
+        .filteredOn(line -> line.startsWith("### Sealift"))
+        .containsExactlyElementsOf(names.stream().map(name -> "### " + name).toList());
     assertThat(Files.readAllLines(ObservabilityFiles.PROMETHEUS.resolve("tests/alerts.test.yml")))
         .containsAll(names.stream().map(name -> "  - name: " + name).toList())
         .containsAll(names.stream().map(name -> "  - name: " + name + " is quiet").toList());
