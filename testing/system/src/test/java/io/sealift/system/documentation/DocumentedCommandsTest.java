@@ -30,7 +30,7 @@ class DocumentedCommandsTest {
    */
   private static final Pattern COMMAND =
       Pattern.compile(
-          "(?m)(?:^|[ (\"]|\\./)sealift(?! (?:bench|test|compose|/|\\w+ (?:v1|1\\\\n)))((?: +(?:%s))+)"
+          "(?m)(?:^|[ (\"]|\\./)sealift(?! (?:bench|test|compose|/|-- |\\w+ (?:v1|1\\\\n)))((?: +(?:%s))+)"
               .formatted(WORD));
 
   private static final Pattern IN_CONTAINER =
