@@ -53,7 +53,7 @@ class PromisesPageTest {
   void eachMainPointAndEachTaskOfTheReadmeIsQuoted() throws IOException {
     List<String> quotations = find(QUOTATION, read(PAGE));
 
-    assertThat(find("(?m)^- (.*(?:\n  .*)*)", section("README.md", "Sealift")))
+    assertThat(find("(?m)^- (.*(?:\n  .*)*)", section("README.md", "What you get")))
         .allMatch(point -> quotations.stream().anyMatch(withoutMarkup(point)::contains));
     assertThat(find("(?m)^\\| (.*?) \\| `", section("docs/README.md", "Everyday tasks")))
         .map(PromisesPageTest::withoutMarkup)
