@@ -443,7 +443,7 @@ public final class ClusterBackupService implements AutoCloseable {
     try {
       PublicRecoveryKeyFile changed = change.apply(recovery());
       changed.write(dataDirectory);
-      secretKeyFile.delete();
+      secretKeyFile.erase();
       finishRound(result.withRecovery(Optional.of(changed)), readClocks(), false);
       hasChanges.set(true);
     } catch (IOException e) {

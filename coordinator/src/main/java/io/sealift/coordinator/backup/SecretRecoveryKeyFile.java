@@ -6,10 +6,14 @@ import io.sealift.runtime.file.Directories;
 import io.sealift.runtime.privilege.SymlinkSafeFile;
 import io.sealift.security.recovery.RecoveryKey;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.Optional;
 
 /**
@@ -58,7 +62,25 @@ public record SecretRecoveryKeyFile(CoordinatorDataDirectory dataDirectory) {
     }
   }
 
-  void delete() throws IOException {
+  /**
+   * Deletes the key that an administrator has taken, and overwrites its blocks. A thief could
+   * otherwise find it on the raw disk, and open the backups beside it without the TPM.
+   */
+  void erase() throws IOException {
+    if (!Files.isRegularFile(path(), LinkOption.NOFOLLOW_LINKS) || !Files.isWritable(path())) {
+      delete();
+      return;
+    }
+    try (FileChannel blocks =
+        FileChannel.open(path(), StandardOpenOption.WRITE, LinkOption.NOFOLLOW_LINKS)) {
+      // The name goes first, so that a crash leaves no file that seems to have the key.
+      delete();
+      blocks.write(ByteBuffer.allocate(Math.toIntExact(blocks.size())));
+      blocks.force(false);
+    }
+  }
+
+  private void delete() throws IOException {
     if (Files.deleteIfExists(path())) {
       Directories.sync(dataDirectory.directory());
     }

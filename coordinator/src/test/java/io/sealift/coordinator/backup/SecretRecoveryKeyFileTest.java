@@ -7,6 +7,7 @@ import io.sealift.runtime.file.AtomicFile;
 import io.sealift.security.recovery.PublicRecoveryKey;
 import io.sealift.security.recovery.RecoveryKey;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
@@ -66,12 +67,25 @@ class SecretRecoveryKeyFileTest {
   void aKeyThatWasTakenIsNotCreatedAgain() throws IOException {
     file.createFirst();
     PublicRecoveryKey first = keyInUse();
-    file.delete();
+    file.erase();
 
     file.createFirst();
 
     assertThat(file.waiting()).isEmpty();
     assertThat(keyInUse()).isEqualTo(first);
+  }
+
+  @Test
+  void aKeyThatWasTakenIsNotLeftInTheFreedBlocksOfItsFile() throws IOException {
+    file.createFirst();
+    int length = (int) Files.size(files.secretRecoveryFile());
+
+    try (InputStream blocks = Files.newInputStream(files.secretRecoveryFile())) {
+      file.erase();
+
+      assertThat(blocks.readAllBytes()).isEqualTo(new byte[length]);
+    }
+    assertThat(file.waiting()).isEmpty();
   }
 
   @Test
