@@ -33,6 +33,10 @@ public final class WebUrl {
   private static final Pattern LATER_HOST =
       Pattern.compile("(?s)#.*@|@[^/?#@]*[A-Za-z][\\w-]*(:\\d+)?/|@(\\d+\\.){3}\\d+");
 
+  /** The end of a query parameter's name that announces a login, such as {@code private_token}. */
+  private static final Pattern TOKEN_PARAMETER =
+      Pattern.compile("(?i)(token|password|secret|api[_-]?key)=[^&]");
+
   private final URI uri;
 
   /** The decoded bytes of {@code USER:PASSWORD}, as ISO 8859-1 text. */
@@ -206,13 +210,15 @@ public final class WebUrl {
   }
 
   /**
-   * Returns this URL, unless other machines could read its credentials.
+   * Returns this URL, unless other machines could read its credentials, or a token in its query.
    *
-   * @throws IllegalArgumentException if it has credentials, and leaves this machine without TLS
+   * @throws IllegalArgumentException if it has one of them, and leaves this machine without TLS
    */
   public WebUrl requireConfidentialLogin() {
-    if (credentials.isPresent() && !Urls.isConfidential(uri)) {
-      throw new IllegalArgumentException("a URL with a user or password must begin with https://");
+    boolean hasToken = TOKEN_PARAMETER.matcher(Objects.toString(uri.getRawQuery(), "")).find();
+    if ((credentials.isPresent() || hasToken) && !Urls.isConfidential(uri)) {
+      throw new IllegalArgumentException(
+          "a URL with a user, a password or a token must begin with https://");
     }
     return this;
   }

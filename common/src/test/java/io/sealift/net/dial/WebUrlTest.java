@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.net.URI;
 import java.util.Base64;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -18,6 +19,19 @@ class WebUrlTest {
         .map(value ->
             new String(Base64.getDecoder().decode(value.substring("Basic ".length())), UTF_8))
         .orElse("");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"private_token=s3", "ref=main&job_token=s3", "apiKey=s3", "password=s3"})
+  void aTokenInTheQueryLeavesThisMachineOnlyWithTls(String query) {
+    assertThatThrownBy(WebUrl.parse("http://host/a?" + query)::requireConfidentialLogin)
+        .hasMessageContaining("must begin with https://")
+        .hasMessageNotContaining("s3");
+    for (String allowed :
+        List.of(
+            "https://host/a?" + query, "http://127.0.0.1/a?" + query, "http://host/a?f=token")) {
+      assertThat(WebUrl.parse(allowed).requireConfidentialLogin().uri()).hasToString(allowed);
+    }
   }
 
   @ParameterizedTest
