@@ -104,11 +104,16 @@ record BackupRoundResult(
 
   /**
    * Whether the region may leave its password to a TPM, because another machine has its current key
-   * ring. The head office also waits for the check of the recovery key: until then its disk may
-   * have that key, which opens the backups beside it.
+   * ring, and somebody has the recovery key. The head office waits for the check of that key: until
+   * then its disk may have the key, which opens the backups beside it.
+   *
+   * @param isKeyWaiting whether the coordinator's file has the key; if not, an unchecked key may be
+   *     lost
    */
-  boolean mayBindPassword(RegionBackupStatus region, BackupClockReadings clock) {
-    return (!region.isLocal() || recovery.flatMap(PublicRecoveryKeyFile::checkedAt).isPresent())
+  boolean mayBindPassword(
+      RegionBackupStatus region, boolean isKeyWaiting, BackupClockReadings clock) {
+    return ((isKeyWaiting && !region.isLocal())
+            || recovery.flatMap(PublicRecoveryKeyFile::checkedAt).isPresent())
         && regionStatus(region, headOfficeStatus(clock), clock).state().is(BackupState.SAFE);
   }
 

@@ -197,7 +197,10 @@ public final class ClusterBackupService implements AutoCloseable {
       regions.forEach((synchronizer, region) ->
           synchronizer
               .receiptIfDue(
-                  region, recovery.get().keys(), () -> result.mayBindPassword(region, clock), clock)
+                  region,
+                  recovery.get().keys(),
+                  () -> result.mayBindPassword(region, secretKeyFile.waiting().isPresent(), clock),
+                  clock)
               .ifPresent(message -> sites.sender().accept(region.id(), message)));
     } catch (IOException e) {
       finishRound(result.failed(Directories.reason(e)), clock, true);

@@ -410,6 +410,7 @@ class ClusterBackupServiceTest {
 
   @Test
   void aSiteThatAsksGetsAReceiptOnlyForAKeyRingThatAnotherMachineHas() throws Exception {
+    new SecretRecoveryKeyFile(new CoordinatorDataDirectory(home)).replace(key);
     assertThat(branch.receipts).isEmpty();
     branch.wantsReceipt = Optional.of(true);
     branch.changes = 7;
@@ -418,6 +419,19 @@ class ClusterBackupServiceTest {
     assertThat(branch.receipts).isEmpty();
     rounds(1);
     assertThat(branch.receipts).containsExactly("%032x".formatted(7));
+  }
+
+  @Test
+  void aSiteGetsNoReceiptWhileTheRecoveryKeyMayBeLost() throws Exception {
+    PublicRecoveryKeyFile.of(key).write(new CoordinatorDataDirectory(home));
+    branch.wantsReceipt = Optional.of(true);
+    rounds(12);
+    assertThat(branch.receipts).isEmpty();
+
+    checkRecoveryKey();
+    rounds(1);
+
+    assertThat(branch.receipts).hasSize(1);
   }
 
   @Test
