@@ -33,29 +33,44 @@ public final class RecoveryKeyOption {
    * @throws CommandFailure with {@code USAGE} if the option is absent or gives no valid key
    */
   public RecoveryKey require(InputStream input) throws IOException, CommandFailure {
-    return read(input)
-        .orElseThrow(() ->
-            CommandFailure.usage(
-                "--recovery-key: is missing; name a file with your copy of the key"));
+    return read(input).orElseThrow(RecoveryKeyOption::missing);
+  }
+
+  /** Like {@link #readCopy}, for a command that cannot work without the key. */
+  public RecoveryKey requireCopy(InputStream input, BackupApi.BackupsJson backups)
+      throws IOException, CommandFailure {
+    return readCopy(input, backups).orElseThrow(RecoveryKeyOption::missing);
+  }
+
+  private static CommandFailure missing() {
+    return CommandFailure.usage(
+        "--recovery-key: is missing; name a file with your copy of the key");
   }
 
   /**
-   * Refuses the coordinator's own file, for a command that makes the coordinator delete it. Call
-   * this before the key is read, because reading closes the standard input.
+   * Reads the key for a command that makes the coordinator delete its own file. The label in that
+   * file shows the key's origin also behind a pipe, {@code ssh} or a container.
    *
-   * @throws CommandFailure with {@code REFUSED} if the key comes from that file
+   * @throws CommandFailure with {@code REFUSED} if the key may come straight from that file
    */
-  public void requireCopy(BackupApi.BackupsJson backups) throws IOException, CommandFailure {
+  public Optional<RecoveryKey> readCopy(InputStream input, BackupApi.BackupsJson backups)
+      throws IOException, CommandFailure {
     if (file == null || backups.recoveryKeyFile().isEmpty()) {
-      return;
+      return read(input);
     }
     Path source = file.toString().equals("-") ? Path.of("/dev/stdin") : file;
     Path original = Path.of(backups.recoveryKeyFile().get());
-    if (Files.exists(source) && Files.exists(original) && Files.isSameFile(source, original)) {
+    // Look at the source first, because reading closes the standard input.
+    boolean isOtherFile =
+        Files.isRegularFile(source)
+            && !(Files.exists(original) && Files.isSameFile(source, original));
+    String text = readText(file, input);
+    if (!isOtherFile && text.contains(RecoveryKey.HEAD_OFFICE_LABEL)) {
       throw CommandFailure.refused(
-          "--recovery-key: this command deletes %s; put the key into your password manager, and name a copy from there"
-              .formatted(original));
+          "--recovery-key: this command deletes %s; put only the key (%s…) into your password manager, and name a copy from there"
+              .formatted(original, RecoveryKey.PREFIX));
     }
+    return Optional.of(parse(file, text));
   }
 
   /**
@@ -66,9 +81,10 @@ public final class RecoveryKeyOption {
    *     key itself
    */
   public Optional<RecoveryKey> read(InputStream input) throws IOException, CommandFailure {
-    if (file == null) {
-      return Optional.empty();
-    }
+    return file == null ? Optional.empty() : Optional.of(parse(file, readText(file, input)));
+  }
+
+  private static String readText(Path file, InputStream input) throws IOException, CommandFailure {
     if (file.toString().contains(RecoveryKey.PREFIX) && Files.notExists(file)) {
       throw CommandFailure.usage(
           "--recovery-key: takes a file, not the key itself; use - to paste the key");
@@ -83,12 +99,15 @@ public final class RecoveryKeyOption {
         }
         text.append((char) next);
       }
-      return Optional.of(
-          RecoveryKey.findIn(text.toString())
-              .orElseThrow(() ->
-                  CommandFailure.usage(
-                      "--recovery-key: %s has no recovery key, or one with a typo; a key is %s and 68 digits and letters"
-                          .formatted(file, RecoveryKey.PREFIX))));
+      return text.toString();
     }
+  }
+
+  private static RecoveryKey parse(Path file, String text) throws CommandFailure {
+    return RecoveryKey.findIn(text)
+        .orElseThrow(() ->
+            CommandFailure.usage(
+                "--recovery-key: %s has no recovery key, or one with a typo; a key is %s and 68 digits and letters"
+                    .formatted(file, RecoveryKey.PREFIX)));
   }
 }

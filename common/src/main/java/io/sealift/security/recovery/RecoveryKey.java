@@ -18,6 +18,11 @@ public final class RecoveryKey {
   /** The prefix of a recovery key in text form. */
   public static final String PREFIX = "slr1-";
 
+  /**
+   * Precedes the key in the coordinator's file, which a command must not take for a user's copy.
+   */
+  public static final String HEAD_OFFICE_LABEL = "Copy only this key: ";
+
   private static final String REGEX = PREFIX + "[0-9a-f]{68}";
 
   private static final int SECRET_BYTES = 32;

@@ -41,7 +41,7 @@ public record SecretRecoveryKeyFile(CoordinatorDataDirectory dataDirectory) {
       return;
     }
     Directories.createMissingPrivate(dataDirectory.directory());
-    AtomicFile.createPrivate(path(), RecoveryKey.generate().text() + "\n");
+    AtomicFile.createPrivate(path(), content(RecoveryKey.generate()));
     RecoveryKey key = read().orElseThrow(() -> new IOException(path() + " is damaged"));
     PublicRecoveryKeyFile.of(key).create(dataDirectory);
     deleteUnlessCurrent();
@@ -49,8 +49,12 @@ public record SecretRecoveryKeyFile(CoordinatorDataDirectory dataDirectory) {
 
   /** Makes {@code key} the cluster's only recovery key, without the previous key's signature. */
   public void replace(RecoveryKey key) throws IOException {
-    AtomicFile.writePrivate(path(), key.text() + "\n");
+    AtomicFile.writePrivate(path(), content(key));
     PublicRecoveryKeyFile.of(key).write(dataDirectory);
+  }
+
+  private static String content(RecoveryKey key) {
+    return RecoveryKey.HEAD_OFFICE_LABEL + key.text() + "\n";
   }
 
   /** Deletes the file if the cluster uses another key, so that nobody takes the wrong one. */

@@ -51,6 +51,7 @@ class SecretRecoveryKeyFileTest {
     }
     assertThat(Files.getPosixFilePermissions(files.secretRecoveryFile()))
         .isEqualTo(AtomicFile.PRIVATE);
+    assertThat(files.secretRecoveryFile()).content().startsWith(RecoveryKey.HEAD_OFFICE_LABEL);
   }
 
   @Test

@@ -53,8 +53,7 @@ public final class BackupCheckCommand extends ClientCommand {
 
   @Override
   protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
-    recoveryKey.requireCopy(client.call(BackupApi.GET_BACKUPS));
-    RecoveryKey key = recoveryKey.require(input());
+    RecoveryKey key = recoveryKey.requireCopy(input(), client.call(BackupApi.GET_BACKUPS));
     // Wait for machines that have no backup yet, because users run this command right after the
     // setup.
     BackupApi.BackupsJson status =

@@ -35,8 +35,7 @@ public final class BackupNewKeyCommand extends ClientCommand {
   @Override
   protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
     BackupApi.BackupsJson backups = client.call(BackupApi.GET_BACKUPS);
-    recoveryKey.requireCopy(backups);
-    Optional<RecoveryKey> oldKey = recoveryKey.read(input());
+    Optional<RecoveryKey> oldKey = recoveryKey.readCopy(input(), backups);
     if (oldKey.isEmpty() && backups.recoveryKeyFile().isPresent()) {
       throw CommandFailure.refused(
           "the cluster has a recovery key: take it from %s at the head office"
