@@ -4,7 +4,7 @@
 
   <groupId>io.sealift</groupId>
   <artifactId>sealift-parent</artifactId>
-  <version>0.3.0</version>
+  <version>0.4.0-SNAPSHOT</version>
   <packaging>pom</packaging>
   <name>Sealift</name>
   <description>Copies machine images between regions, sealed with each region's own key.</description>

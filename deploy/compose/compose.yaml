@@ -138,7 +138,7 @@ x-kafka-client: &kafka-client
 
 x-init: &init
   <<: *common
-  image: sealift/coordinator:0.3.0
+  image: sealift/coordinator:0.4.0
   # This name on Docker Hub may belong to anybody.
   pull_policy: never
   restart: "no"
@@ -153,7 +153,7 @@ x-after-kafka: &after-kafka
 
 x-coordinator: &coordinator
   <<: *common
-  image: sealift/coordinator:0.3.0
+  image: sealift/coordinator:0.4.0
   pull_policy: never
   mem_limit: 448m
   cpus: 2
@@ -198,7 +198,7 @@ x-coordinator-environment: &coordinator-environment
 
 x-agent: &agent
   <<: *common
-  image: sealift/region-agent:0.3.0
+  image: sealift/region-agent:0.4.0
   pull_policy: never
   deploy: { replicas: "${SEALIFT_AGENTS:-1}" }
   mem_limit: 448m
@@ -237,7 +237,7 @@ x-agent-environment: &agent-environment
 services:
   # Only builds the agents' image, as init-certificates builds the other one. Two builds of one name can collide.
   image-of-agents:
-    image: sealift/region-agent:0.3.0
+    image: sealift/region-agent:0.4.0
     pull_policy: never
     build:
       context: ../..
@@ -563,7 +563,7 @@ services:
   # The command line: docker compose run --rm sealift image list.
   sealift:
     <<: *common
-    image: sealift/coordinator:0.3.0
+    image: sealift/coordinator:0.4.0
     pull_policy: never
     profiles: [command-line]
     # The script takes the login, gives up these rights, and becomes the owner of ./files.

@@ -4,7 +4,7 @@
 name: sealift-site
 
 x-common: &common
-  image: sealift/region-agent:0.3.0
+  image: sealift/region-agent:0.4.0
   # This name on Docker Hub may belong to anybody.
   pull_policy: never
   build:
