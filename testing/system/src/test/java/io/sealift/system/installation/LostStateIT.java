@@ -163,6 +163,35 @@ class LostStateIT {
     assertRefused("host");
   }
 
+  @Test
+  @Order(3)
+  void theKeyFromTheCoordinatorsFileRestoresABackupAndTheCheckDeletesThatFile() {
+    String file = "/var/lib/sealift/coordinator/recovery.key";
+    assertThat(office().fail("sealift backup check --recovery-key - <" + file))
+        .contains("name a copy");
+    assertThat(office().fail("cat %s | sealift backup check --recovery-key -".formatted(file)))
+        .contains("name a copy");
+    await().untilAsserted(() -> office().run("sealift backup create"));
+    office()
+        .run(
+            "grep -o 'slr1-.*' %s >recovery.key".formatted(file),
+            "cat recovery.key | sealift backup check --recovery-key -",
+            "if grep -rFf recovery.key /etc/sealift /var/lib/sealift; then exit 1; fi",
+            "cp -r /var/lib/sealift/coordinator/backups/head-office backups");
+
+    crash(
+        "find /var/lib/sealift/{kafka,coordinator,keys} -mindepth 1 -delete",
+        "sealift restore backups --recovery-key recovery.key");
+
+    office().run(LOGIN + KEY_FILE, "test ! -e " + file);
+    await()
+        .untilAsserted(() ->
+            office()
+                .run(
+                    "sealift image export web:1 --region north --output restored.raw --force",
+                    "cmp restored.raw /mnt/1.raw"));
+  }
+
   /** Returns the TCP ports on which Sealift's user listens at an address other than loopback. */
   private static List<Integer> publicPorts(Machine machine) {
     return machine
