@@ -88,7 +88,6 @@ record FakeCoordinatorResponses(String agent, String certificateSha256) {
         case "List" ->
             field.equals("sealedSegments") ? List.of() : List.of(sample(elementType, field));
         case "Map" -> Map.of();
-        case "OpenEnum" -> sample(elementType, field);
         default ->
             field.matches("name|version|imageId|jobId|digest|transfer")
                 ? sample(elementType, field)

@@ -8,7 +8,6 @@ import io.sealift.model.release.NewerReleaseException;
 import io.sealift.model.release.ReleaseHeader;
 import io.sealift.model.release.ReleaseNumber;
 import io.sealift.net.http.BufferedResponse;
-import io.sealift.protocol.api.OpenEnum;
 import io.sealift.protocol.api.Refusal;
 import io.sealift.protocol.api.RefusalReason;
 import io.sealift.protocol.api.WeeklyHours;
@@ -325,8 +324,7 @@ public final class ApiJson {
     Shape(Class<?> type) {
       components = type.getRecordComponents();
       isText =
-          type == OpenEnum.class
-              || type == ReleaseNumber.class
+          type == ReleaseNumber.class
               || type == Endpoint.class
               || (components.length == 1 && components[0].getName().equals("value"));
       Class<?>[] types = new Class<?>[components.length];

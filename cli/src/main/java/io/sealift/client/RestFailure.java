@@ -157,7 +157,7 @@ public final class RestFailure extends IOException implements FailureWithRemedy 
    * has none.
    */
   public String code() {
-    return error.map(body -> body.code().text()).orElse("Http" + status);
+    return error.map(body -> body.code().name()).orElse("Http" + status);
   }
 
   /**
@@ -168,7 +168,7 @@ public final class RestFailure extends IOException implements FailureWithRemedy 
   public boolean isFinalRefusal() {
     return isClientError()
         && status != TOO_MANY_REQUESTS
-        && error.filter(body -> !body.code().is(Refusal.Code.SUSPENDED)).isPresent()
+        && error.filter(body -> body.code() != Refusal.Code.SUSPENDED).isPresent()
         && !field().startsWith("x-acs-");
   }
 

@@ -5,7 +5,7 @@ import static java.util.Optional.empty;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.protocol.api.ErrorJson;
-import io.sealift.protocol.api.OpenEnum;
+import io.sealift.protocol.api.Refusal;
 import java.io.IOException;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -32,7 +32,7 @@ class RestFailureTest {
             : new RestFailure(
                 status,
                 new ErrorJson(
-                    new OpenEnum<>(code),
+                    Refusal.Code.valueOf(code),
                     empty(),
                     empty(),
                     Optional.of(field),

@@ -27,7 +27,6 @@ import io.sealift.model.SnapshotId;
 import io.sealift.protocol.api.BandwidthCalendar;
 import io.sealift.protocol.api.JobApi.PlannedTarget;
 import io.sealift.protocol.api.JobApi.TargetProblem;
-import io.sealift.protocol.api.OpenEnum;
 import io.sealift.protocol.message.AgentMessage.AgentRegistered;
 import io.sealift.protocol.message.CopyRequest;
 import io.sealift.protocol.message.LinkProbeResult;
@@ -118,10 +117,7 @@ public record CopyDryRunPlanner(EnginePolicy policy, LiveAgents agents, InstantS
         false,
         plan.bytes(),
         queuePosition(state, account, region, plan.priority()),
-        target
-            .map(CopyPlan.Target::keyReference)
-            .filter(key -> !key.equals(KeyReference.DEFAULT))
-            .map(OpenEnum::of),
+        target.map(CopyPlan.Target::keyReference).filter(key -> !key.equals(KeyReference.DEFAULT)),
         target.map(plannedTarget -> KeyDisplayNames.nameOf(state, plannedTarget.keyReference())),
         bases.stream().findFirst().flatMap(baseId -> selector.describe(account, baseId)),
         transferBytes,

@@ -389,7 +389,7 @@ public final class JoinCommand extends Subcommand {
       throws IOException, InterruptedException {
     RetryLoop retries = new RetryLoop(SystemRuntime.INSTANCE, Backoff.REQUEST, LINK_TIMEOUT);
     List<LinkJson> links = client.status().links();
-    while (links.stream().anyMatch(link -> link.state().is(LinkJson.LinkState.UNKNOWN))
+    while (links.stream().anyMatch(link -> link.state() == LinkJson.LinkState.UNKNOWN)
         && !retries.isTimedOut()) {
       retries.pause();
       links = client.status().links();

@@ -70,7 +70,7 @@ record JoinPreconditions(
     boolean usesVault =
         status
             .keyProtection()
-            .filter(protection -> protection.kind().is(KeyProtection.Kind.VAULT))
+            .filter(protection -> protection.kind() == KeyProtection.Kind.VAULT)
             .isPresent();
     if (usesVault && !settings.hasVault()) {
       throw CommandFailure.refused(
@@ -92,7 +92,7 @@ record JoinPreconditions(
     String url = agent.get(StoreAndKeySettings.URL);
     if (!mayBeLost()
         && (!url.isEmpty()
-            || status.store().filter(store -> store.kind().is(StoreStatus.Kind.S3)).isPresent())) {
+            || status.store().filter(store -> store.kind() == StoreStatus.Kind.S3).isPresent())) {
       throw CommandFailure.refused(
           "%s is not the store of region %s: give --store %s, on the region's own server%s"
               .formatted(

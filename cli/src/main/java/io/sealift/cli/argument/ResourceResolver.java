@@ -146,7 +146,7 @@ public record ResourceResolver(ApiClient client) {
           snapshots ->
               preferUsableOriginals(
                   filterOrAll(
-                      snapshots, snapshot -> snapshot.status().is(SnapshotJson.Status.AVAILABLE)));
+                      snapshots, snapshot -> snapshot.status() == SnapshotJson.Status.AVAILABLE));
       return Optional.of(find(kind, nameOrId, Optional.of(region), preferAvailable).id());
     } catch (CommandFailure | RestFailure e) {
       if (isRepeated && (e instanceof CommandFailure || ((RestFailure) e).isClientError())) {
@@ -309,7 +309,7 @@ public record ResourceResolver(ApiClient client) {
 
   private static List<SnapshotJson> preferUsableOriginals(List<SnapshotJson> snapshots) {
     List<SnapshotJson> usable =
-        filterOrAll(snapshots, snapshot -> !snapshot.status().is(SnapshotJson.Status.LOST));
+        filterOrAll(snapshots, snapshot -> snapshot.status() != SnapshotJson.Status.LOST);
     return filterOrAll(usable, snapshot -> snapshot.sourceSnapshotId().isEmpty());
   }
 

@@ -137,15 +137,13 @@ public abstract class AbstractJobWatchingCommand extends ClientCommand {
   protected final ExitCode printResult(JobJson job, String jobId) {
     String name = job.name().isPresent() ? ImageNames.version(job) : jobId;
     commandOutput.line(
-        "%s: %s%s"
-            .formatted(
-                name, DisplayText.constant(job.state().text()), formatTransferredBytes(job)));
+        "%s: %s%s".formatted(name, DisplayText.constant(job.state()), formatTransferredBytes(job)));
     if (ShortList.isLong(job.targets())) {
       commandOutput.line("available in " + RegionProgress.summary(job));
     }
     JobWatcher.failure(job).ifPresent(this::printNote);
     JobWatcher.remedies(job).forEach(remedy -> printNote(hints().hint(remedy)));
-    if (job.kind().is(JobKind.COPY)
+    if (job.kind() == JobKind.COPY
         && !spec().commandLine().getParseResult().hasMatchedOption("--transfer")) {
       explainSmallSaving(job);
     }
@@ -160,7 +158,7 @@ public abstract class AbstractJobWatchingCommand extends ClientCommand {
     boolean sentMost =
         job.targets().stream()
             .anyMatch(target ->
-                target.state().is(TargetStateName.AVAILABLE)
+                target.state() == TargetStateName.AVAILABLE
                     && 2 * target.bytesTransferred().orElse(0L) > target.bytesTotal());
     if (isInteractive() && job.version().orElse(0) > 1 && sentMost) {
       printNote(

@@ -109,7 +109,7 @@ public abstract class ClientCommand extends InterruptibleCommand {
       return Optional.empty();
     }
     SessionJson session = client.call(AccountApi.GET_SESSION);
-    return session.role().is(AccountRole.ADMINISTRATOR)
+    return session.role() == AccountRole.ADMINISTRATOR
         ? Optional.of(session.accountId())
         : Optional.empty();
   }

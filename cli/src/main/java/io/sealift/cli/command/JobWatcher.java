@@ -21,7 +21,6 @@ import io.sealift.protocol.api.JobApi;
 import io.sealift.protocol.api.JobApi.JobWait;
 import io.sealift.protocol.api.JobJson;
 import io.sealift.protocol.api.JobState;
-import io.sealift.protocol.api.OpenEnum;
 import io.sealift.protocol.api.Remedy;
 import io.sealift.protocol.api.TargetJson;
 import io.sealift.protocol.api.TargetJson.FailureJson;
@@ -30,6 +29,7 @@ import io.sealift.runtime.schedule.RetryLoop;
 import io.sealift.runtime.schedule.SystemRuntime;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
@@ -118,13 +118,12 @@ public final class JobWatcher {
    * or a time, and are too long for the progress bar.
    */
   private static boolean needsOwnLine(FailureJson reason) {
-    return reason
-        .code()
-        .isAnyOf(
+    return EnumSet.of(
             FailureCode.SOURCE_UNREACHABLE,
             FailureCode.STORE_UNAVAILABLE,
             FailureCode.KEY_SERVICE_UNAVAILABLE,
-            FailureCode.BANDWIDTH_OFF);
+            FailureCode.BANDWIDTH_OFF)
+        .contains(reason.code());
   }
 
   /** Returns the job once its first target is not waiting any more, or the job has ended. */
@@ -135,11 +134,13 @@ public final class JobWatcher {
       TargetJson target = job.targets().get(0);
       // List the states that end the wait, so that an unknown state continues it: a newer Sealift
       // release may add states that come before the upload.
-      if (hasEnded(job) || hasEnded(target) || target.state().isAnyOf(CREATING, COMMITTING)) {
+      if (hasEnded(job)
+          || hasEnded(target)
+          || EnumSet.of(CREATING, COMMITTING).contains(target.state())) {
         waitReasons.set("");
         return job;
       }
-      if (target.state().is(PAUSED) || target.waitingReason().isPresent()) {
+      if (target.state() == PAUSED || target.waitingReason().isPresent()) {
         waitReasons.print(formatUnfinishedTargets(job));
       } else {
         waitReasons.set(formatUnfinishedTargets(job));
@@ -164,12 +165,12 @@ public final class JobWatcher {
   }
 
   private String reason(TargetJson target) {
-    return target.state().is(PAUSED)
+    return target.state() == PAUSED
         ? "paused; to continue: " + hints.command("job resume", jobId)
         : target
             .waitingReason()
             .map(FailureJson::message)
-            .orElse(DisplayText.constant(target.state().text()) + waitingSuffix(target));
+            .orElse(DisplayText.constant(target.state()) + waitingSuffix(target));
   }
 
   private static JobJson restrictToRegions(JobJson job, Predicate<String> regionFilter) {
@@ -184,26 +185,26 @@ public final class JobWatcher {
     if (!targets.stream().allMatch(JobWatcher::hasEnded)) {
       return restricted;
     }
-    if (targets.stream().allMatch(target -> target.state().is(AVAILABLE))) {
-      return restricted.withState(OpenEnum.of(JobState.SUCCEEDED));
+    if (targets.stream().allMatch(target -> target.state() == AVAILABLE)) {
+      return restricted.withState(JobState.SUCCEEDED);
     }
-    boolean isCancelled = targets.stream().allMatch(target -> target.state().is(CANCELLED));
-    return restricted.withState(OpenEnum.of(isCancelled ? JobState.CANCELLED : JobState.FAILED));
+    boolean isCancelled = targets.stream().allMatch(target -> target.state() == CANCELLED);
+    return restricted.withState(isCancelled ? JobState.CANCELLED : JobState.FAILED);
   }
 
   public static boolean hasEnded(JobJson job) {
-    return !job.state().is(JobState.RUNNING);
+    return job.state() != JobState.RUNNING;
   }
 
   private static boolean hasEnded(TargetJson target) {
-    return target.state().isAnyOf(AVAILABLE, CREATE_FAILED, CANCELLED);
+    return EnumSet.of(AVAILABLE, CREATE_FAILED, CANCELLED).contains(target.state());
   }
 
   public static ExitCode exitCode(JobJson endedJob) {
-    if (endedJob.state().is(JobState.SUCCEEDED)) {
+    if (endedJob.state() == JobState.SUCCEEDED) {
       return ExitCode.DONE;
     }
-    return endedJob.state().is(JobState.CANCELLED) ? ExitCode.CANCELLED : ExitCode.FAILED;
+    return endedJob.state() == JobState.CANCELLED ? ExitCode.CANCELLED : ExitCode.FAILED;
   }
 
   /** The first failure among the job's targets, in words. */
@@ -239,16 +240,16 @@ public final class JobWatcher {
     if (target.waitingReason().isEmpty()) {
       return target.queuePlace().map(" (place %d)"::formatted).orElse("");
     }
-    OpenEnum<FailureCode> code = target.waitingReason().get().code();
-    return code.is(FailureCode.NOT_AT_HUB) && target.via().isPresent()
+    FailureCode code = target.waitingReason().get().code();
+    return code == FailureCode.NOT_AT_HUB && target.via().isPresent()
         ? " (for hub %s)".formatted(target.via().get())
-        : " (waits: %s)".formatted(DisplayText.constant(code.text()));
+        : " (waits: %s)".formatted(DisplayText.constant(code));
   }
 
   private static void showProgress(TargetJson target, ProgressDisplay display) {
     long total = target.bytesTotal();
     // Stay below 100% until the image is available, because manifests are written after the data.
-    long max = target.state().is(AVAILABLE) ? total : Math.max(0, total - 1);
+    long max = target.state() == AVAILABLE ? total : Math.max(0, total - 1);
     display.report(
         target.region().value(),
         target.state() + waitingSuffix(target),

@@ -48,25 +48,25 @@ public record OperationWaiter(ClientCommand command, ApiClient client) {
       throws IOException, InterruptedException, CommandFailure {
     RetryLoop retries = new RetryLoop(SystemRuntime.INSTANCE, Backoff.POLL, BLOCKED_TIMEOUT);
     OperationJson operation = fetch(accepted);
-    while (operation.state().is(OperationState.RUNNING)
+    while (operation.state() == OperationState.RUNNING
         && !(retries.isTimedOut() && operation.waitingReason().isPresent())) {
       retries.pause();
       operation = fetch(accepted);
     }
     command.clearEarlyExitHint();
-    if (!succeeded(operation) && !operation.state().is(OperationState.RUNNING)) {
+    if (!succeeded(operation) && operation.state() != OperationState.RUNNING) {
       throw failure(operation);
     }
     return operation;
   }
 
   public static boolean succeeded(OperationJson operation) {
-    return operation.state().is(OperationState.SUCCEEDED);
+    return operation.state() == OperationState.SUCCEEDED;
   }
 
   /** The failure that ends the command when its operation did not succeed. */
   public static CommandFailure failure(OperationJson operation) {
-    return operation.state().is(OperationState.CANCELLED)
+    return operation.state() == OperationState.CANCELLED
         ? new CommandFailure(ExitCode.CANCELLED, "the operation was cancelled")
         : CommandFailure.failed(operation.failure().orElse("the operation failed"));
   }
@@ -91,7 +91,7 @@ public record OperationWaiter(ClientCommand command, ApiClient client) {
     Set<String> printedReasons = new HashSet<>();
     while (true) {
       OperationJson operation = fetch(accepted);
-      if (!operation.state().is(OperationState.RUNNING)) {
+      if (operation.state() != OperationState.RUNNING) {
         command.clearEarlyExitHint();
         return operation;
       }

@@ -54,7 +54,7 @@ public record SiteSyncWaiter(KnownSitesCache sitesCache, UserMessages messages) 
       throws InterruptedException {
     List<RegionId> unconfirmed =
         version.regions().stream()
-            .filter(copy -> copy.state().is(ImageStatus.AVAILABLE))
+            .filter(copy -> copy.state() == ImageStatus.AVAILABLE)
             .map(VersionCopy::region)
             .filter(region -> version.pilots().isEmpty() || version.pilots().contains(region))
             .toList();

@@ -85,7 +85,7 @@ public final class LoginCommand extends Subcommand {
       commandOutput.line("warning: cannot save the sites, so this host will need the head office.");
     }
     AccountId account = session.accountId();
-    commandOutput.result(new Saved(name, endpoint.toString(), account, session.role().text()));
+    commandOutput.result(new Saved(name, endpoint.toString(), account, session.role().name()));
     commandOutput.line(
         "Logged in to %s as %s. Saved as context '%s'.".formatted(endpoint, account, name));
     new ClusterFinder(environment()).overrideWarning(name).ifPresent(commandOutput::line);

@@ -87,7 +87,7 @@ public final class StatusCommand extends ClientCommand {
       if (!isSummary) {
         links = quickClient.call(RegionApi.LIST_LINKS).links();
       }
-      boolean isAdministrator = session.role().is(AccountRole.ADMINISTRATOR);
+      boolean isAdministrator = session.role() == AccountRole.ADMINISTRATOR;
       ListFilter firstOnly =
           (isAdministrator ? ListFilter.NONE.allAccounts() : ListFilter.NONE).limit(1);
       JobApi.JobsJson runningJobs =
@@ -102,12 +102,12 @@ public final class StatusCommand extends ClientCommand {
         printCopies(quickClient, runningJobs.jobs().get(0), isAdministrator, screen);
       }
     }
-    if (commandOutput.asJson() && session.role().is(AccountRole.ADMINISTRATOR)) {
+    if (commandOutput.asJson() && session.role() == AccountRole.ADMINISTRATOR) {
       result.put("restore", quickClient.call(RecoveryApi.GET_RESTORE));
       result.put("certificates", quickClient.call(SiteApi.LIST_CERTIFICATES).certificates());
     }
     Optional<BackupApi.BackupsJson> backups =
-        session.role().is(AccountRole.ADMINISTRATOR)
+        session.role() == AccountRole.ADMINISTRATOR
             ? Optional.of(quickClient.call(BackupApi.GET_BACKUPS))
             : Optional.empty();
     backups.ifPresent(backupStatus -> result.put("backups", backupStatus));

@@ -70,7 +70,7 @@ final class StatusScreen {
             cluster.regions(),
             site ->
                 site.program()
-                    .filter(program -> !program.age().is(ProgramJson.ProgramAge.SAME))
+                    .filter(program -> program.age() != ProgramJson.ProgramAge.SAME)
                     .isPresent()));
   }
 
@@ -82,7 +82,7 @@ final class StatusScreen {
             region ->
                 region
                     .contact()
-                    .filter(contact -> contact.is(SiteContact.RECONNECTING))
+                    .filter(contact -> contact == SiteContact.RECONNECTING)
                     .isPresent());
     printRow(
         "Regions   %d of %d online".formatted(regions.size() - offline.size(), regions.size())

@@ -76,7 +76,7 @@ public final class CommandOutput {
 
   /** Leaves out the lines for one kind of consequence, which the command has already shown. */
   public void omitConsequences(Consequence.Kind kind) {
-    consequences.removeIf(entry -> entry.kind().is(kind));
+    consequences.removeIf(entry -> entry.kind() == kind);
   }
 
   /** Prints the consequences on standard output, because they are the result of a dry run. */

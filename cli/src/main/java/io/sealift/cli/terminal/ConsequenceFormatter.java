@@ -15,7 +15,7 @@ public final class ConsequenceFormatter {
     return consequences.stream()
         .collect(
             Collectors.groupingBy(
-                entry -> entry.kind().text(),
+                entry -> entry.kind().name(),
                 LinkedHashMap::new,
                 Collectors.mapping(
                     entry -> hints.appendRemedy(entry.text(), entry.remedy()),

@@ -2,12 +2,12 @@ package io.sealift.cli.terminal;
 
 import io.sealift.client.report.QuantityFormat;
 import io.sealift.protocol.api.JobJson;
-import io.sealift.protocol.api.OpenEnum;
 import io.sealift.protocol.api.TargetJson;
 import io.sealift.protocol.api.TargetStateName;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -36,8 +36,8 @@ public final class DisplayText {
     return DISPLAY_NAMES.getOrDefault(constant, words) + suffix;
   }
 
-  public static String constant(OpenEnum<?> constant) {
-    return constant(constant.text());
+  public static String constant(Enum<?> constant) {
+    return constant(constant.name());
   }
 
   /**
@@ -48,12 +48,11 @@ public final class DisplayText {
     List<TargetJson> open =
         job.targets().stream()
             .filter(target ->
-                !target
-                    .state()
-                    .isAnyOf(
+                !EnumSet.of(
                         TargetStateName.AVAILABLE,
                         TargetStateName.CANCELLED,
-                        TargetStateName.CREATE_FAILED))
+                        TargetStateName.CREATE_FAILED)
+                    .contains(target.state()))
             .toList();
     boolean areAllListed =
         job.group()
@@ -71,7 +70,7 @@ public final class DisplayText {
   }
 
   private static boolean isWaiting(TargetJson target) {
-    return target.waitingReason().isPresent() && !target.state().is(TargetStateName.PAUSED);
+    return target.waitingReason().isPresent() && target.state() != TargetStateName.PAUSED;
   }
 
   /** Joins the items with commas. */

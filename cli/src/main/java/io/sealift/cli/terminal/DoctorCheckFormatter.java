@@ -31,7 +31,7 @@ public final class DoctorCheckFormatter {
     Map<String, Integer> counts = new HashMap<>();
     List<DiagnosisApi.CheckJson> listedChecks = new ArrayList<>();
     for (DiagnosisApi.CheckJson check : checks) {
-      if (!check.verdict().is(CheckResult.Verdict.OK)
+      if (check.verdict() != CheckResult.Verdict.OK
           && counts.merge(check.verdict() + check.check(), 1, Integer::sum)
               <= ShortList.MAX_LISTED) {
         listedChecks.add(check);
@@ -47,7 +47,7 @@ public final class DoctorCheckFormatter {
     List<String> lines = new ArrayList<>();
     for (DiagnosisApi.CheckJson check : checks) {
       String verdict =
-          check.verdict().is(CheckResult.Verdict.FAILED)
+          check.verdict() == CheckResult.Verdict.FAILED
               ? "FAILED"
               : DisplayText.constant(check.verdict());
       lines.add(LINE_FORMAT.formatted(verdict, check.check(), check.text()));

@@ -3,7 +3,6 @@ package io.sealift.cli.terminal;
 import io.sealift.model.RegionId;
 import io.sealift.model.ShortList;
 import io.sealift.protocol.api.JobJson;
-import io.sealift.protocol.api.OpenEnum;
 import io.sealift.protocol.api.VersionJson;
 import io.sealift.protocol.api.VersionJson.VersionCopy;
 import java.util.ArrayList;
@@ -72,10 +71,9 @@ public record RegionProgress(RegionId region, Stage stage, int percent) {
   }
 
   // Images and targets use the same names for these states.
-  private static RegionProgress of(
-      RegionId region, OpenEnum<?> state, boolean isBlocked, int percent) {
+  private static RegionProgress of(RegionId region, Enum<?> state, boolean isBlocked, int percent) {
     Stage stage =
-        switch (state.text()) {
+        switch (state.name()) {
           case "AVAILABLE" -> Stage.DONE;
           case "CREATING", "COMMITTING" -> isBlocked ? Stage.WAITING : Stage.COPYING;
           case "CREATE_FAILED" -> Stage.FAILED;

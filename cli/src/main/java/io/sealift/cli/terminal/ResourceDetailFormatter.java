@@ -1,6 +1,7 @@
 package io.sealift.cli.terminal;
 
 import io.sealift.client.report.QuantityFormat;
+import io.sealift.model.KeyReference;
 import io.sealift.model.ReadableTime;
 import io.sealift.model.ShortList;
 import io.sealift.protocol.api.BaseJson;
@@ -10,7 +11,6 @@ import io.sealift.protocol.api.ImageJson.ImageHold;
 import io.sealift.protocol.api.ImportedFrom;
 import io.sealift.protocol.api.JobJson;
 import io.sealift.protocol.api.KeyJson;
-import io.sealift.protocol.api.OpenEnum;
 import io.sealift.protocol.api.SignatureJson;
 import io.sealift.protocol.api.SnapshotJson;
 import io.sealift.protocol.api.TargetJson;
@@ -193,7 +193,7 @@ public final class ResourceDetailFormatter {
   private static ResourceDetailFormatter of(TargetJson target) {
     // Hide "Sent" during a copy: it counts only finished segments, so it would lag behind the
     // "Progress" and "Copied" lines.
-    boolean isCopying = target.state().is(TargetStateName.CREATING);
+    boolean isCopying = target.state() == TargetStateName.CREATING;
     return new ResourceDetailFormatter()
         .add("Region", target.region())
         .add("Via", target.via())
@@ -236,8 +236,8 @@ public final class ResourceDetailFormatter {
     return this;
   }
 
-  private ResourceDetailFormatter addKey(String name, Optional<? extends OpenEnum<?>> id) {
-    return add("Key", name).add("Key id", id.filter(key -> !key.text().equals(name)));
+  private ResourceDetailFormatter addKey(String name, Optional<KeyReference> id) {
+    return add("Key", name).add("Key id", id.filter(key -> !key.value().equals(name)));
   }
 
   private ResourceDetailFormatter addList(String label, Stream<ResourceDetailFormatter> items) {

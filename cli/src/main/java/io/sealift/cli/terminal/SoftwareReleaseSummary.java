@@ -23,7 +23,7 @@ public final class SoftwareReleaseSummary {
 
   /** Records which Sealift release a machine runs. Does nothing if {@code program} is empty. */
   public void add(String machine, Optional<ProgramJson> program) {
-    if (program.filter(release -> release.age().is(ProgramAge.SAME)).isPresent()) {
+    if (program.filter(release -> release.age() == ProgramAge.SAME).isPresent()) {
       headOfficeRelease = program.get().version();
       sameReleaseMachines.add(machine);
     } else if (program.isPresent()) {

@@ -116,7 +116,7 @@ public final class TemplateReconciler {
       return;
     }
     latest.notice().ifPresent(messages);
-    isPilot = latest.state().is(VersionState.READY);
+    isPilot = latest.state() == VersionState.READY;
     int latestVersion = latest.image().version();
     try {
       config.requireTrusted(catalog.account(), latest.image());

@@ -23,6 +23,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
@@ -154,10 +155,9 @@ public final class RemoteImagePool implements AutoCloseable {
   }
 
   private static boolean isReadable(ImageJson image) {
-    return image
-            .status()
-            .isAnyOf(ImageStatus.AVAILABLE, ImageStatus.DAMAGED, ImageStatus.UNREACHABLE)
-        || (image.status().isAnyOf(ImageStatus.WAITING, ImageStatus.CREATING)
+    return EnumSet.of(ImageStatus.AVAILABLE, ImageStatus.DAMAGED, ImageStatus.UNREACHABLE)
+            .contains(image.status())
+        || (EnumSet.of(ImageStatus.WAITING, ImageStatus.CREATING).contains(image.status())
             && image.sourceImageId().isPresent());
   }
 

@@ -155,8 +155,8 @@ public record SiteImageCatalog(
     return versionsOf(name)
         .filter(siteImage -> matchesVersion(name, siteImage))
         .max(
-            Comparator.comparing((SiteImage siteImage) ->
-                    !siteImage.state().is(VersionJson.VersionState.UNSIGNED))
+            Comparator.comparing(
+                    (SiteImage siteImage) -> siteImage.state() != VersionJson.VersionState.UNSIGNED)
                 .thenComparingInt(siteImage -> siteImage.image().version()));
   }
 

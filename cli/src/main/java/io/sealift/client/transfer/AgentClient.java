@@ -25,7 +25,6 @@ import io.sealift.net.http.BufferedResponse;
 import io.sealift.net.http.HttpCall;
 import io.sealift.net.http.HttpTarget;
 import io.sealift.net.tunnel.TunnelException;
-import io.sealift.protocol.api.OpenEnum;
 import io.sealift.protocol.message.Endpoint;
 import io.sealift.protocol.message.MessageFormatException;
 import io.sealift.protocol.message.SegmentTransferHandshake;
@@ -40,7 +39,6 @@ import java.net.URI;
 import java.net.UnknownHostException;
 import java.security.SecureRandom;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.Base64;
 import java.util.Map;
 import java.util.Optional;
@@ -86,7 +84,7 @@ public final class AgentClient {
     }
   }
 
-  private record AgentError(OpenEnum<FailureCode> code, String message) {
+  private record AgentError(FailureCode code, String message) {
     /** Parses an agent's JSON error body. Returns empty if the body is plain text. */
     static Optional<AgentError> of(String body) {
       try {
@@ -96,13 +94,8 @@ public final class AgentClient {
       }
     }
 
-    /** Returns the failure code, or empty if this release of Sealift does not know it. */
-    Optional<FailureCode> knownCode() {
-      return Arrays.stream(FailureCode.values()).filter(code::is).findFirst();
-    }
-
     String describe() {
-      return "%s (%s)".formatted(quoted(message), UntrustedText.value(code.text()));
+      return "%s (%s)".formatted(quoted(message), code);
     }
   }
 
@@ -341,7 +334,7 @@ public final class AgentClient {
   private static IOException refusal(int status, byte[] body) {
     String reason = new String(body, 0, Math.min(body.length, MAX_REASON_BYTES), UTF_8).strip();
     Optional<AgentError> agentError = AgentError.of(reason);
-    Optional<FailureCode> code = agentError.flatMap(AgentError::knownCode);
+    Optional<FailureCode> code = agentError.map(AgentError::code);
     String message =
         agentError
             .map(AgentError::describe)

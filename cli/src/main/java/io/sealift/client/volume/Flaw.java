@@ -33,7 +33,7 @@ public record Flaw(DiskDefect defect, String message) {
   }
 
   public DiskCheck check() {
-    return DiskCheck.valueOf(defect.check().text());
+    return defect.check();
   }
 
   /** Returns this flaw with a prefix such as "disk 1: " before its place and its message. */

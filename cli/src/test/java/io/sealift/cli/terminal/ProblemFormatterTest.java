@@ -2,7 +2,6 @@ package io.sealift.cli.terminal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sealift.protocol.api.OpenEnum;
 import io.sealift.protocol.api.Problem;
 import io.sealift.protocol.api.ProblemBuilder;
 import io.sealift.protocol.api.ProblemConsequenceBuilder;
@@ -26,7 +25,7 @@ class ProblemFormatterTest {
             .build();
     Problem offline =
         ProblemBuilder.builder()
-            .severity(OpenEnum.of(Problem.Severity.NEEDS_PERSON))
+            .severity(Problem.Severity.NEEDS_PERSON)
             .message("shop is offline")
             .since(since.toInstant())
             .consequences(List.of(release))

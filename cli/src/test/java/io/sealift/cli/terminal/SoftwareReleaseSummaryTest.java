@@ -2,7 +2,6 @@ package io.sealift.cli.terminal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.sealift.protocol.api.OpenEnum;
 import io.sealift.protocol.api.ProgramJson;
 import java.util.List;
 import java.util.Optional;
@@ -11,8 +10,8 @@ import org.junit.jupiter.api.Test;
 final class SoftwareReleaseSummaryTest {
   @Test
   void onlySitesThatDifferAreNamed() {
-    var office = new ProgramJson("1.2.0", "2028-03-01", OpenEnum.of(ProgramJson.ProgramAge.SAME));
-    var old = new ProgramJson("0.1.0", "2027-01-01", OpenEnum.of(ProgramJson.ProgramAge.TOO_OLD));
+    var office = new ProgramJson("1.2.0", "2028-03-01", ProgramJson.ProgramAge.SAME);
+    var old = new ProgramJson("0.1.0", "2027-01-01", ProgramJson.ProgramAge.TOO_OLD);
     SoftwareReleaseSummary lines = new SoftwareReleaseSummary();
     lines.add("north", Optional.of(office));
     lines.add("unjoined", Optional.empty());

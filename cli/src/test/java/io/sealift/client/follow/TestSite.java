@@ -12,7 +12,7 @@ import io.sealift.model.digest.Hashes;
 import io.sealift.model.digest.ImageDigest;
 import io.sealift.protocol.api.ImageJson;
 import io.sealift.protocol.api.ImageJsonBuilder;
-import io.sealift.protocol.api.OpenEnum;
+import io.sealift.protocol.api.VersionJson;
 import io.sealift.protocol.view.DecisionSequenceNumber;
 import io.sealift.protocol.view.SiteImage;
 import io.sealift.protocol.view.VacantName;
@@ -114,7 +114,7 @@ public final class TestSite implements TemplateReconciler.ImageSource {
     return new SiteImage(
         image,
         List.of(),
-        new OpenEnum<>("RELEASED"),
+        VersionJson.VersionState.RELEASED,
         isLatest,
         Optional.empty(),
         List.of(releasedLater),

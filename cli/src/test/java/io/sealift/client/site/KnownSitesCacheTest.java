@@ -8,7 +8,7 @@ import io.sealift.client.site.KnownSitesCache.SavedSite;
 import io.sealift.model.AccountId;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.api.AccountApi.SessionJson;
-import io.sealift.protocol.api.OpenEnum;
+import io.sealift.protocol.api.AccountRole;
 import io.sealift.protocol.api.SitesJson;
 import io.sealift.protocol.api.SitesJson.SiteAgentJson;
 import io.sealift.protocol.api.SitesJson.SiteJson;
@@ -46,7 +46,7 @@ class KnownSitesCacheTest {
     SessionJson session =
         new SessionJson(
             new AccountId("alice"),
-            new OpenEnum<>("USER"),
+            AccountRole.OPERATOR,
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),

@@ -13,8 +13,7 @@ import java.util.stream.Collectors;
  * @param images the image names that the key may use: the account's own, such as {@code web}, or
  *     shared ones, such as {@code ACCOUNT/web}; empty for all names
  */
-public record AccessScopeJson(
-    OpenEnum<KeyPermission> allow, List<RegionId> regions, List<String> images) {
+public record AccessScopeJson(KeyPermission allow, List<RegionId> regions, List<String> images) {
   /** Describes the scope in the words of all interfaces, such as {@code pull web, db in south}. */
   public String describe() {
     return allow.toString().toLowerCase(Locale.ROOT)

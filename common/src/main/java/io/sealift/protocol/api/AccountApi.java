@@ -71,7 +71,7 @@ public final class AccountApi {
       String origin,
       int pendingEvents,
       Optional<String> failure,
-      Optional<OpenEnum<WebhookFormat>> format) {}
+      Optional<WebhookFormat> format) {}
 
   public record AccountsJson(List<AccountJson> accounts) {}
 
@@ -80,7 +80,7 @@ public final class AccountApi {
    */
   public record AccountJson(
       AccountId accountId,
-      OpenEnum<AccountRole> role,
+      AccountRole role,
       Instant createdAt,
       List<AccessKeyJson> accessKeys,
       Optional<String> revision) {}
@@ -234,7 +234,7 @@ public final class AccountApi {
    */
   public record SessionJson(
       AccountId accountId,
-      OpenEnum<AccountRole> role,
+      AccountRole role,
       Optional<AccessScopeJson> scope,
       Optional<Instant> keyExpiresAt,
       Optional<Instant> endsAt,

@@ -49,7 +49,7 @@ public final class BackupApi {
    */
   public record MachineBackupJson(
       Optional<RegionId> region,
-      OpenEnum<BackupState> state,
+      BackupState state,
       Optional<Instant> lastAt,
       Optional<String> file,
       List<String> keptAt,
@@ -61,8 +61,7 @@ public final class BackupApi {
     public static final String HEAD_OFFICE = "head office";
 
     public MachineBackupJson pending() {
-      return new MachineBackupJson(
-          region, OpenEnum.of(BackupState.PENDING), lastAt, file, keptAt, reason);
+      return new MachineBackupJson(region, BackupState.PENDING, lastAt, file, keptAt, reason);
     }
 
     public String machine() {

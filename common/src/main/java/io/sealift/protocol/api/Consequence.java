@@ -9,8 +9,7 @@ import java.util.Optional;
  * @param text one sentence in the present tense, so that it suits a dry run and a result
  * @param remedy the command that a user may want next
  */
-public record Consequence(
-    OpenEnum<Kind> kind, String subject, String text, Optional<Remedy> remedy) {
+public record Consequence(Kind kind, String subject, String text, Optional<Remedy> remedy) {
   /** The kinds of consequences, in the order in which they are listed. */
   public enum Kind {
     /** The bare name means another version or none, at once or when a new version is complete. */
@@ -46,7 +45,7 @@ public record Consequence(
   }
 
   public static Consequence of(Kind kind, Object subject, String text) {
-    return new Consequence(OpenEnum.of(kind), subject.toString(), text, Optional.empty());
+    return new Consequence(kind, subject.toString(), text, Optional.empty());
   }
 
   public Consequence remedy(String purpose, String command, Object... arguments) {

@@ -23,7 +23,7 @@ public record ConsequenceList(List<Consequence> consequences, String consequence
   /** Returns the subjects of the consequences of one kind. */
   public List<String> subjects(Consequence.Kind kind) {
     return consequences.stream()
-        .filter(entry -> entry.kind().is(kind))
+        .filter(entry -> entry.kind() == kind)
         .map(Consequence::subject)
         .toList();
   }

@@ -49,7 +49,7 @@ public final class DiagnosisApi {
    * @param check the name of the doctor's check, such as {@code disk}
    */
   public record CheckJson(
-      String check, OpenEnum<CheckResult.Verdict> verdict, String text, Optional<String> remedy) {
+      String check, CheckResult.Verdict verdict, String text, Optional<String> remedy) {
     /**
      * Converts a check's result to its JSON form.
      *
@@ -59,7 +59,7 @@ public final class DiagnosisApi {
     public static CheckJson of(CheckResult result, Function<UntrustedText, String> formatter) {
       return new CheckJson(
           result.check(),
-          OpenEnum.of(result.verdict()),
+          result.verdict(),
           formatter.apply(result.text()),
           result.remedy().map(formatter));
     }
@@ -71,7 +71,7 @@ public final class DiagnosisApi {
    * @param reason the cause in words
    */
   public record AbsenceJson(
-      OpenEnum<OfflinePeriod.Cause> cause, Instant from, Instant until, String reason) {}
+      OfflinePeriod.Cause cause, Instant from, Instant until, String reason) {}
 
   private DiagnosisApi() {}
 }

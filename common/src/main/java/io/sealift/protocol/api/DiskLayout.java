@@ -61,15 +61,14 @@ public record DiskLayout(
    * @param place such as {@code partition 2} or {@code disk 1: partition 2}
    * @param missingBytes how much is cut off; 0 for other defects
    */
-  public record DiskDefect(OpenEnum<DiskCheck> check, String place, long missingBytes) {
+  public record DiskDefect(DiskCheck check, String place, long missingBytes) {
     public DiskDefect {
       requireName(place);
-      requireName(check.text());
       missingBytes = limit(missingBytes);
     }
 
     public static DiskDefect of(DiskCheck check, String place, long missingBytes) {
-      return new DiskDefect(OpenEnum.of(check), place, missingBytes);
+      return new DiskDefect(check, place, missingBytes);
     }
 
     /**

@@ -15,7 +15,7 @@ import java.util.Optional;
  * @param requestId also in the coordinator's log and in the header {@code sealift-request-id}
  */
 public record ErrorJson(
-    OpenEnum<Refusal.Code> code,
+    Refusal.Code code,
     Optional<String> reason,
     Optional<String> jobId,
     Optional<String> field,
@@ -29,7 +29,7 @@ public record ErrorJson(
         refusal.reason() == RefusalReason.COPY_RUNNING
             || refusal.reason() == RefusalReason.IMPORT_RUNNING;
     return new ErrorJson(
-        OpenEnum.of(refusal.code()),
+        refusal.code(),
         refusal.reason().publishedName(),
         namesJob ? refusal.details().stream().findFirst() : Optional.empty(),
         refusal.field().isEmpty() ? Optional.empty() : Optional.of(refusal.field()),

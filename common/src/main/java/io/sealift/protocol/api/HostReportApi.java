@@ -72,7 +72,7 @@ public final class HostReportApi {
       RegionId region,
       String host,
       String entry,
-      OpenEnum<FollowerState> state,
+      FollowerState state,
       Optional<Integer> version,
       Optional<String> error,
       Instant reportedAt,

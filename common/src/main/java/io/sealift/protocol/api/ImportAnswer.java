@@ -35,7 +35,7 @@ import java.util.Optional;
  */
 @RecordBuilder
 public record ImportAnswer(
-    OpenEnum<Outcome> outcome,
+    Outcome outcome,
     String name,
     Optional<Integer> version,
     Optional<ImageId> imageId,

@@ -122,14 +122,14 @@ public final class JobApi {
       boolean present,
       long bytes,
       int queuePlace,
-      Optional<OpenEnum<KeyReference>> keyId,
+      Optional<KeyReference> keyId,
       Optional<String> keyName,
       Optional<BaseJson> base,
       Optional<Long> estimatedTransferBytes,
       Optional<Long> estimatedSeconds,
       Optional<Long> estimatedFullSeconds,
       Optional<Long> storeFreeBytes,
-      Optional<OpenEnum<KeyCheck>> keyCheck,
+      Optional<KeyCheck> keyCheck,
       Optional<TargetProblem> problem,
       List<RegionId> route,
       Optional<String> waitingReason)
@@ -146,7 +146,7 @@ public final class JobApi {
     }
 
     public PlannedTarget withKeyCheckResult(KeyCheck check, Optional<TargetProblem> targetProblem) {
-      return withKeyCheck(Optional.of(OpenEnum.of(check))).withProblem(targetProblem);
+      return withKeyCheck(Optional.of(check)).withProblem(targetProblem);
     }
   }
 

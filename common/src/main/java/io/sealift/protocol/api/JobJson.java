@@ -32,8 +32,8 @@ import java.util.Optional;
 public record JobJson(
     CopyJobId jobId,
     AccountId account,
-    OpenEnum<JobKind> kind,
-    OpenEnum<JobState> state,
+    JobKind kind,
+    JobState state,
     Optional<Boolean> paused,
     Optional<Boolean> restartable,
     Optional<String> name,

@@ -23,7 +23,7 @@ public record KeyJson(
     KeyId keyId,
     String name,
     RegionId region,
-    OpenEnum<KeyState> state,
+    KeyState state,
     int version,
     Optional<List<Integer>> missingVersions,
     List<String> aliases,

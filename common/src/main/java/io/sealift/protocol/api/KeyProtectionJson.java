@@ -17,7 +17,7 @@ import java.util.Optional;
  * @param examples up to 10 of these images
  */
 public record KeyProtectionJson(
-    OpenEnum<KeyProtection.Kind> kind,
+    KeyProtection.Kind kind,
     Optional<String> problem,
     long unprotectedImages,
     long unprotectedSnapshots,

@@ -16,8 +16,8 @@ import java.util.Optional;
 public record LinkJson(
     RegionId source,
     RegionId target,
-    OpenEnum<LinkState> state,
-    Optional<OpenEnum<Endpoint>> address,
+    LinkState state,
+    Optional<Endpoint> address,
     Optional<String> problem,
     Optional<Long> roundTripMicros,
     Optional<Long> bytesPerSecond,

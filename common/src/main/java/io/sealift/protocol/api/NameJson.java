@@ -93,7 +93,7 @@ public record NameJson(
    */
   public record RuleRegion(
       RegionId region,
-      Optional<OpenEnum<KeyReference>> keyId,
+      Optional<KeyReference> keyId,
       String keyName,
       boolean optional,
       boolean leftOut,

@@ -24,8 +24,8 @@ import java.util.Optional;
 public record OperationJson(
     CopyJobId operationId,
     AccountId account,
-    OpenEnum<Kind> kind,
-    OpenEnum<OperationState> state,
+    Kind kind,
+    OperationState state,
     RegionId region,
     Instant createdAt,
     boolean cancellable,

@@ -26,7 +26,7 @@ import java.util.stream.Stream;
 public record Problem(
     String code,
     String subject,
-    OpenEnum<Severity> severity,
+    Severity severity,
     String message,
     Optional<String> detail,
     Instant since,
@@ -70,7 +70,7 @@ public record Problem(
    * it is not overlooked.
    */
   public boolean needsPerson() {
-    return !severity.is(Severity.WARNING);
+    return severity != Severity.WARNING;
   }
 
   /**

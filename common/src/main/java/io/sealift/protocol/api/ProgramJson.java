@@ -9,7 +9,7 @@ import io.sealift.model.release.ProgramRelease;
  * @param date the day of the release, as {@code 2027-01-01}
  * @param age compared with the head office's release
  */
-public record ProgramJson(String version, String date, OpenEnum<ProgramAge> age) {
+public record ProgramJson(String version, String date, ProgramAge age) {
   /** How a machine's Sealift release compares with the head office's. */
   public enum ProgramAge {
     SAME,
@@ -26,8 +26,7 @@ public record ProgramJson(String version, String date, OpenEnum<ProgramAge> age)
    * Call it only at the head office, because it compares with the release of this process.
    */
   public static ProgramJson of(ProgramRelease program) {
-    return new ProgramJson(
-        program.version().text(), program.date().toString(), OpenEnum.of(ageOf(program)));
+    return new ProgramJson(program.version().text(), program.date().toString(), ageOf(program));
   }
 
   private static ProgramAge ageOf(ProgramRelease program) {
@@ -40,6 +39,6 @@ public record ProgramJson(String version, String date, OpenEnum<ProgramAge> age)
 
   /** Returns the release for display, as {@code 0.1.0} or {@code 0.1.0 (too old)}. */
   public String displayText() {
-    return version + (age.is(ProgramAge.TOO_OLD) ? " (too old)" : "");
+    return version + (age == ProgramAge.TOO_OLD ? " (too old)" : "");
   }
 }

@@ -42,7 +42,7 @@ import java.util.Optional;
 public record RegionJson(
     RegionId region,
     int agents,
-    Optional<OpenEnum<SiteContact>> contact,
+    Optional<SiteContact> contact,
     Optional<Instant> lastSeenAt,
     Optional<ProgramJson> program,
     Optional<StoreJson> store,
@@ -51,7 +51,7 @@ public record RegionJson(
     long storeTotalBytes,
     boolean storeMissing,
     boolean storeUnknown,
-    OpenEnum<KeyRingCondition> keyRing,
+    KeyRingCondition keyRing,
     Optional<String> keyRingProblem,
     long running,
     long waiting,
@@ -78,6 +78,5 @@ public record RegionJson(
       BandwidthCalendar calendar, Optional<Long> bytesPerSecond, List<String> ignoredBy) {}
 
   /** A damaged or lost image. Its name ends with its version, as in {@code web:7}. */
-  public record BrokenImage(
-      ImageId imageId, String name, AccountId owner, OpenEnum<ImageStatus> status) {}
+  public record BrokenImage(ImageId imageId, String name, AccountId owner, ImageStatus status) {}
 }

@@ -106,7 +106,7 @@ public record RestoreJson(
   public record SuspendedAccessKey(
       String accessKeyId,
       AccountId accountId,
-      OpenEnum<AccountRole> role,
+      AccountRole role,
       Optional<AccessScopeJson> scope,
       Optional<Instant> expiresAt,
       Optional<String> description) {}

@@ -12,7 +12,7 @@ import java.util.Optional;
  * @param writeProblem why an agent cannot write, although it still serves
  */
 public record StoreJson(
-    OpenEnum<StoreStatus.Kind> kind,
+    StoreStatus.Kind kind,
     Optional<String> location,
     Optional<String> singleAgentReason,
     Optional<String> problem,

@@ -31,7 +31,7 @@ public record TargetJson(
     Optional<ImageId> imageId,
     List<SnapshotId> snapshotIds,
     String keyName,
-    OpenEnum<TargetStateName> state,
+    TargetStateName state,
     int progress,
     long bytesTotal,
     long bytesDone,
@@ -55,8 +55,8 @@ public record TargetJson(
 
   /** Why the target failed or does not continue, and what to do about it. */
   public record FailureJson(
-      OpenEnum<FailureCode> code, String message, String advice, Optional<Remedy> remedy) {
-    public FailureJson(OpenEnum<FailureCode> code, String message, String advice) {
+      FailureCode code, String message, String advice, Optional<Remedy> remedy) {
+    public FailureJson(FailureCode code, String message, String advice) {
       this(code, message, advice, Optional.empty());
     }
   }

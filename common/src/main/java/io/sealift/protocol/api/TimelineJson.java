@@ -22,8 +22,7 @@ public record TimelineJson(CopyJobId jobId, List<TargetTimeline> targets) {
       RegionId region, List<Step> states, StageTimes times, Optional<Rates> rates) {}
 
   /** A state of a target, and the time at which the target entered it. */
-  public record Step(
-      OpenEnum<TargetStateName> state, Instant at, Optional<OpenEnum<FailureCode>> code) {}
+  public record Step(TargetStateName state, Instant at, Optional<FailureCode> code) {}
 
   /**
    * A target's throughput over time: the plain bytes copied in each interval of {@code

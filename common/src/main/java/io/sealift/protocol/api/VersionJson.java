@@ -28,7 +28,7 @@ public record VersionJson(
     Optional<ImageDigest> digest,
     Optional<String> label,
     Optional<ImportedFrom> importedFrom,
-    OpenEnum<VersionState> state,
+    VersionState state,
     boolean latest,
     boolean pinned,
     Instant createdAt,
@@ -81,7 +81,7 @@ public record VersionJson(
   @RecordBuilder
   public record VersionCopy(
       RegionId region,
-      OpenEnum<ImageStatus> state,
+      ImageStatus state,
       Optional<ImageId> imageId,
       Optional<CopyJobId> jobId,
       int progress,

@@ -3,7 +3,6 @@ package io.sealift.protocol.view;
 import io.sealift.model.ImageId;
 import io.sealift.model.SnapshotGeometry;
 import io.sealift.protocol.api.ImageJson;
-import io.sealift.protocol.api.OpenEnum;
 import io.sealift.protocol.api.Refusal;
 import io.sealift.protocol.api.VersionJson;
 import io.sealift.runtime.json.StrictJson;
@@ -30,7 +29,7 @@ import java.util.stream.Stream;
 public record SiteImage(
     ImageJson image,
     List<SnapshotGeometry> geometries,
-    OpenEnum<VersionJson.VersionState> state,
+    VersionJson.VersionState state,
     boolean latest,
     Optional<String> notice,
     List<Integer> releasedLater,

@@ -20,7 +20,6 @@ import io.sealift.model.digest.DiskDigest;
 import io.sealift.model.release.ProgramRelease;
 import io.sealift.model.release.ReleaseNumber;
 import io.sealift.protocol.api.KeyJson;
-import io.sealift.protocol.api.OpenEnum;
 import io.sealift.protocol.view.HostAccessKey;
 import io.sealift.protocol.view.SignedImage;
 import io.sealift.protocol.view.ViewMessage;
@@ -305,7 +304,7 @@ final class TestMessages {
                     new KeyId(KeyId.PREFIX + "1"),
                     "vms",
                     SOUTH,
-                    OpenEnum.of(KeyState.ENABLED),
+                    KeyState.ENABLED,
                     1,
                     Optional.empty(),
                     List.of("alias/vms"),

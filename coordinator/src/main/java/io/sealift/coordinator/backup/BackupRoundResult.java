@@ -6,7 +6,6 @@ import io.sealift.operations.backup.SealedBackup;
 import io.sealift.protocol.api.BackupApi;
 import io.sealift.protocol.api.BackupApi.BackupState;
 import io.sealift.protocol.api.BackupApi.MachineBackupJson;
-import io.sealift.protocol.api.OpenEnum;
 import io.sealift.protocol.message.AgentMessage.BackupsChecked;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Duration;
@@ -114,12 +113,12 @@ record BackupRoundResult(
       RegionBackupStatus region, boolean isKeyWaiting, BackupClockReadings clock) {
     return ((isKeyWaiting && !region.isLocal())
             || recovery.flatMap(PublicRecoveryKeyFile::checkedAt).isPresent())
-        && regionStatus(region, headOfficeStatus(clock), clock).state().is(BackupState.SAFE);
+        && regionStatus(region, headOfficeStatus(clock), clock).state() == BackupState.SAFE;
   }
 
   /** Whether the next rounds should correct this state by themselves. */
   static boolean isLagging(MachineBackupJson machine) {
-    return machine.state().is(BackupState.OUTDATED) || machine.state().is(BackupState.UNSENT);
+    return machine.state() == BackupState.OUTDATED || machine.state() == BackupState.UNSENT;
   }
 
   private record MachineStatus(
@@ -127,7 +126,7 @@ record BackupRoundResult(
     MachineBackupJson toJson(BackupState state, String reason) {
       return new MachineBackupJson(
           region,
-          OpenEnum.of(state),
+          state,
           last.map(StoredBackup::storedAt),
           last.map(stored -> stored.file().toString()),
           storedLocations,
@@ -291,7 +290,7 @@ record BackupRoundResult(
     if (!status.storedLocations().isEmpty()) {
       return status.toJson(BackupState.SAFE, "");
     }
-    return headOffice.state().is(BackupState.LOCAL)
+    return headOffice.state() == BackupState.LOCAL
         ? status.toJson(BackupState.LOCAL, headOffice.reason().orElse(""))
         : status.toJson(BackupState.UNSENT, "it leaves with the head office's backup");
   }

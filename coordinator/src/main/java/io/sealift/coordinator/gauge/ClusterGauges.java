@@ -173,12 +173,12 @@ public final class ClusterGauges {
   private void addBackup(BackupApi.MachineBackupJson backup, Instant now) {
     Tags tags = Tags.of("machine", backup.machine());
     backup.lastAt().ifPresent(at -> gauges.between(MetricNames.BACKUP_AGE, tags, at, now));
-    gauges.flag(MetricNames.BACKUP_SAFE, tags, backup.state().is(BackupApi.BackupState.SAFE));
+    gauges.flag(MetricNames.BACKUP_SAFE, tags, backup.state() == BackupApi.BackupState.SAFE);
   }
 
   private void addAge(Problem problem, Instant now) {
     Tags tags =
-        Tags.of("code", problem.code(), "severity", problem.severity().text())
+        Tags.of("code", problem.code(), "severity", problem.severity().name())
             .and("subject", problem.subject())
             .and("region", problem.region().map(RegionId::value).orElse(""))
             .and("message", problem.message())
@@ -209,8 +209,8 @@ public final class ClusterGauges {
       for (Problem.Severity severity : Problem.Severity.values()) {
         long count =
             problems.stream()
-                .filter(problem ->
-                    problem.code().equals(code.name()) && problem.severity().is(severity))
+                .filter(
+                    problem -> problem.code().equals(code.name()) && problem.severity() == severity)
                 .count();
         Tags tags = Tags.of("code", code.name(), "severity", severity.name());
         gauges.count(MetricNames.PROBLEMS, tags, count);

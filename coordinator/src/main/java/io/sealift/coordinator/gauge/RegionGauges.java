@@ -12,7 +12,6 @@ import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.RegionId;
 import io.sealift.model.WriteFailureCause;
 import io.sealift.protocol.api.KeyRingCondition;
-import io.sealift.protocol.api.OpenEnum;
 import io.sealift.protocol.api.SiteContact;
 import io.sealift.protocol.message.AgentMessage.AgentRegistered;
 import io.sealift.protocol.message.KeyDescription;
@@ -50,7 +49,7 @@ record RegionGauges(ClusterStateReplica replica, LiveAgents agents, MultiGaugeUp
     replica.visit(state -> {
       RegionJsonMapper.program(state, agents, region, now)
           .map(program ->
-              tags.and("version", program.version(), "age", kebabCase(program.age().text())))
+              tags.and("version", program.version(), "age", kebabCase(program.age().name())))
           .ifPresent(programTags -> gauges.count(MetricNames.REGION_PROGRAM, programTags, 1));
       addKeys(state, region, tags, now);
       addKeyRing(state, region, tags, alive);
@@ -125,8 +124,8 @@ record RegionGauges(ClusterStateReplica replica, LiveAgents agents, MultiGaugeUp
     gauges.between(MetricNames.SCRUB_LATE, tags, lateAfter, now);
   }
 
-  private void addProblem(String name, Tags tags, OpenEnum<?> kind, Optional<String> problem) {
-    gauges.flag(name, tags.and("kind", kebabCase(kind.text())), problem.isPresent());
+  private void addProblem(String name, Tags tags, Enum<?> kind, Optional<String> problem) {
+    gauges.flag(name, tags.and("kind", kebabCase(kind.name())), problem.isPresent());
   }
 
   private static String kebabCase(String constant) {

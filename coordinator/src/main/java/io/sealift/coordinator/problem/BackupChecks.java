@@ -63,13 +63,13 @@ final class BackupChecks {
   }
 
   private static Optional<ProblemFinding> checkMachine(MachineBackupJson machine) {
-    if (machine.state().is(BackupState.FAILED)) {
+    if (machine.state() == BackupState.FAILED) {
       return Optional.of(
           finding(ProblemCode.BACKUP_FAILED, machine, "fails")
               .remedy(RETRY_REMEDY)
               .causedBy(causesAtSite(machine, ProblemCode.SITE_CANNOT_WRITE)));
     }
-    if (machine.state().is(BackupState.OUTDATED)) {
+    if (machine.state() == BackupState.OUTDATED) {
       return Optional.of(
           finding(ProblemCode.BACKUP_OUTDATED, machine, "is outdated")
               .remedy(RETRY_REMEDY)
@@ -77,7 +77,7 @@ final class BackupChecks {
                   causesAtSite(machine, ProblemCode.NO_AGENT, ProblemCode.SITE_CANNOT_WRITE)
                       .or(ProblemFinding::cutsOffAll)));
     }
-    if (machine.state().is(BackupState.OTHER_KEY)) {
+    if (machine.state() == BackupState.OTHER_KEY) {
       return Optional.of(
           finding(ProblemCode.RECOVERY_KEY_DIFFERS, machine, "is stopped")
               .forAdministrators(
@@ -118,7 +118,7 @@ final class BackupChecks {
       List<RegionId> remoteSites,
       boolean hasNoOtherLocation,
       BooleanSupplier hasImages) {
-    if (headOffice.state().is(BackupState.UNSENT)) {
+    if (headOffice.state() == BackupState.UNSENT) {
       ProblemFinding unsent = finding(ProblemCode.BACKUP_LOCAL, headOffice, "is not sent");
 
       remoteSites.forEach(remoteSite ->
@@ -134,7 +134,7 @@ final class BackupChecks {
               .detail("Add a site, or set coordinator.backup-directory to another drive.")
               .warning());
     }
-    if (headOffice.state().is(BackupState.OFF)) {
+    if (headOffice.state() == BackupState.OFF) {
       ProblemFinding missing =
           new ProblemFinding(
                   ProblemCode.RECOVERY_KEY_MISSING, CLUSTER, "The cluster makes no backups")

@@ -5,7 +5,6 @@ import io.sealift.coordinator.account.CallerIdentity;
 import io.sealift.model.AccountId;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.api.AccountRole;
-import io.sealift.protocol.api.OpenEnum;
 import io.sealift.protocol.api.Problem;
 import io.sealift.protocol.api.Problem.Severity;
 import io.sealift.protocol.api.Remedy;
@@ -209,7 +208,7 @@ final class ProblemFinding {
     return new Problem(
         code.name(),
         subject,
-        OpenEnum.of(isUrgent ? Severity.NEEDS_PERSON : severity),
+        isUrgent ? Severity.NEEDS_PERSON : severity,
         TextSanitizer.printable(headline),
         printable.isEmpty() ? Optional.empty() : Optional.of(printable),
         since,

@@ -192,7 +192,7 @@ record RegionChecks(
 
   private void reportNoAgent(LiveAgents agents, Instant now) {
     RegionId id = region.region();
-    if (region.contact().filter(contact -> contact.is(SiteContact.NOT_JOINED)).isPresent()) {
+    if (region.contact().filter(contact -> contact == SiteContact.NOT_JOINED).isPresent()) {
       add(ProblemCode.NO_AGENT, "%s waits for its first agent")
           .detail("Join a machine, and start its agent.")
           .remedy(Remedy.of("to get the command that joins it", "region add", id));
@@ -250,7 +250,7 @@ record RegionChecks(
               "The reason: %s. Copies wait. Check its %s."
                   .formatted(
                       outage.get(),
-                      region.store().orElseThrow().kind().is(StoreStatus.Kind.S3)
+                      region.store().orElseThrow().kind() == StoreStatus.Kind.S3
                           ? "S3 server"
                           : "disk"));
     }
@@ -308,7 +308,7 @@ record RegionChecks(
               "The reason: %s. Copies wait. Check %s."
                   .formatted(
                       outage.get(),
-                      region.keyProtection().orElseThrow().kind().is(KeyProtection.Kind.VAULT)
+                      region.keyProtection().orElseThrow().kind() == KeyProtection.Kind.VAULT
                           ? "that Vault is unsealed, and that the agents' token is valid"
                           : "the agent's keys.* settings"));
     }

@@ -111,7 +111,7 @@ final class ReleaseSkewChecks {
   private static Stream<String> describeIfAge(
       String machine, Optional<ProgramJson> program, ProgramAge age) {
     return program
-        .filter(release -> release.age().is(age))
+        .filter(release -> release.age() == age)
         .map(release -> machine + " has " + release.version())
         .stream();
   }

@@ -6,7 +6,6 @@ import io.sealift.protocol.api.DiagnosisApi.AbsenceJson;
 import io.sealift.protocol.api.DiagnosisApi.AgentLogJson;
 import io.sealift.protocol.api.DiagnosisApi.CheckJson;
 import io.sealift.protocol.api.DiagnosisApi.RegionLogsJson;
-import io.sealift.protocol.api.OpenEnum;
 import io.sealift.protocol.message.AgentMessage;
 import io.sealift.protocol.message.AgentMessage.SiteDiagnosed;
 import io.sealift.protocol.message.OfflinePeriod;
@@ -134,10 +133,7 @@ public final class SiteDiagnosisStore {
   private static AbsenceJson json(OfflinePeriod offline, RegionId region) {
     String detail = offline.detail().map(text -> "; " + text.attributedTo(region)).orElse("");
     return new AbsenceJson(
-        OpenEnum.of(offline.cause()),
-        offline.from(),
-        offline.until(),
-        offline.cause().description() + detail);
+        offline.cause(), offline.from(), offline.until(), offline.cause().description() + detail);
   }
 
   /**

@@ -22,7 +22,6 @@ import io.sealift.model.KeyId;
 import io.sealift.model.KeyReference;
 import io.sealift.protocol.api.ImageJson.ImageHold;
 import io.sealift.protocol.api.KeyJson;
-import io.sealift.protocol.api.OpenEnum;
 import io.sealift.protocol.api.OperationJson;
 import io.sealift.protocol.api.ShareJson;
 import io.sealift.protocol.api.SignatureJson;
@@ -55,7 +54,7 @@ public final class CatalogJsonMapper {
         key.keyId(),
         KeyDisplayNames.nameOf(state, reference),
         key.region(),
-        OpenEnum.of(key.state()),
+        key.state(),
         key.version(),
         regionKey.missingVersions().isEmpty()
             ? Optional.empty()
@@ -77,13 +76,13 @@ public final class CatalogJsonMapper {
         snapshot.snapshotId(),
         snapshot.region(),
         snapshot.name(),
-        OpenEnum.of(status(state, snapshot)),
+        status(state, snapshot),
         UnusableReason.of(state, snapshot).map(UnusableReason::reason),
         snapshot.geometry().sizeBytes(),
         storedBytes,
         snapshot.digest(),
         KeyDisplayNames.nameOf(state, snapshot.keyReference()),
-        encrypted ? Optional.of(OpenEnum.of(snapshot.keyReference())) : Optional.empty(),
+        encrypted ? Optional.of(snapshot.keyReference()) : Optional.empty(),
         snapshot.source().map(source -> source.region()),
         snapshot.source().map(source -> source.snapshotId()),
         attributes.description(),
@@ -156,8 +155,8 @@ public final class CatalogJsonMapper {
     return new OperationJson(
         operation.operationId(),
         operation.account(),
-        OpenEnum.of(kind),
-        OpenEnum.of(operation.state()),
+        kind,
+        operation.state(),
         operation.region(),
         operation.createdAt(),
         OperationValidator.whyNotCancellable(state, operation).isEmpty(),

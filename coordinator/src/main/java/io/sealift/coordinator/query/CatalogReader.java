@@ -29,7 +29,6 @@ import io.sealift.model.SnapshotId;
 import io.sealift.protocol.api.ImageJson;
 import io.sealift.protocol.api.ImageStatus;
 import io.sealift.protocol.api.KeyJson;
-import io.sealift.protocol.api.OpenEnum;
 import io.sealift.protocol.api.OperationJson;
 import io.sealift.protocol.api.OperationState;
 import io.sealift.protocol.api.SnapshotJson;
@@ -189,14 +188,12 @@ public record CatalogReader(ProgressAggregator progress, LiveAgents agents) {
         traits.architecture(),
         traits.platform(),
         attributes.description(),
-        OpenEnum.of(unusable.map(UnusableReason::status).orElse(image.status())),
+        unusable.map(UnusableReason::status).orElse(image.status()),
         unusable.map(cause -> cause.reason() + (isOwn ? repairFailure(state, image) : "")),
         version.has(Version.Status.WITHDRAWN) ? Optional.of(true) : Optional.empty(),
         percent(state, image, now),
         isOwn ? Optional.of(KeyDisplayNames.nameOf(state, image.keyReference())) : Optional.empty(),
-        isOwn && image.isEncrypted()
-            ? Optional.of(OpenEnum.of(image.keyReference()))
-            : Optional.empty(),
+        isOwn && image.isEncrypted() ? Optional.of(image.keyReference()) : Optional.empty(),
         !isOwn && image.isEncrypted() ? Optional.of(true) : Optional.empty(),
         image.snapshots().stream().flatMap(id -> disk(state, id).stream()).toList(),
         attributes.tags(),
@@ -204,7 +201,7 @@ public record CatalogReader(ProgressAggregator progress, LiveAgents agents) {
         image.createdAt(),
         image.source().map(Image.Source::region),
         image.source().map(Image.Source::imageId),
-        isOwn ? Optional.of(OpenEnum.of(origin(state, image))) : Optional.empty(),
+        isOwn ? Optional.of(origin(state, image)) : Optional.empty(),
         isOwn ? Optional.of(image.jobId()) : Optional.empty(),
         isOwn && !holds.isEmpty()
             ? Optional.of(holds.stream().map(CatalogJsonMapper::hold).toList())

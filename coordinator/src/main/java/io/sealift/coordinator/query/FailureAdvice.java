@@ -5,7 +5,6 @@ import io.sealift.coordinator.state.TargetState;
 import io.sealift.model.FailureCode;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.api.JobKind;
-import io.sealift.protocol.api.OpenEnum;
 import io.sealift.protocol.api.Remedy;
 import io.sealift.protocol.api.TargetJson.FailureJson;
 import java.util.Optional;
@@ -21,7 +20,7 @@ public final class FailureAdvice {
   static FailureJson of(CopyJob job, RegionId region, TargetState.CreateFailed failed) {
     boolean isRetryAdvised = job.kind().canBeRetried() && of(failed.code()).contains("%s");
     return new FailureJson(
-        OpenEnum.of(failed.code()),
+        failed.code(),
         failed.reason(),
         of(failed.code(), job.kind()),
         isRetryAdvised

@@ -28,7 +28,6 @@ import io.sealift.protocol.api.HostReportApi;
 import io.sealift.protocol.api.ImageJson;
 import io.sealift.protocol.api.ImageStatus;
 import io.sealift.protocol.api.NameJson;
-import io.sealift.protocol.api.OpenEnum;
 import io.sealift.protocol.api.ProgramJson;
 import io.sealift.protocol.api.Remedy;
 import io.sealift.protocol.api.SiteContact;
@@ -143,7 +142,7 @@ public record ImageNameReader(CatalogReader catalog, JobReader jobs, CatalogPoli
                 host.report().region(),
                 host.report().host(),
                 host.report().entry(),
-                OpenEnum.of(HostVersionStatusResolver.of(state, host)),
+                HostVersionStatusResolver.of(state, host),
                 host.report().version(),
                 host.report().quotedError(),
                 catalog.agents().hosts().reportedAt(state, host),
@@ -215,7 +214,7 @@ public record ImageNameReader(CatalogReader catalog, JobReader jobs, CatalogPoli
         versions.viewer().equals(versions.id().account())
             ? version.importedFrom()
             : Optional.empty(),
-        OpenEnum.of(state(version, images)),
+        state(version, images),
         isLatest,
         version.pinned() && versions.viewer().equals(versions.id().account()),
         versions.createdAt(version.id()),
@@ -259,7 +258,7 @@ public record ImageNameReader(CatalogReader catalog, JobReader jobs, CatalogPoli
   private static VersionCopy missing(Version version, RegionId region, Optional<Blocked> reason) {
     return VersionJsonVersionCopyBuilder.builder()
         .region(region)
-        .state(OpenEnum.of(ImageStatus.MISSING))
+        .state(ImageStatus.MISSING)
         .jobId(version.copyTo(region).map(Version.Copy::jobId))
         .reason(reason.map(Blocked::reason))
         .remedy(reason.flatMap(Blocked::remedy))

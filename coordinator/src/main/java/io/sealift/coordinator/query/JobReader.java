@@ -23,7 +23,6 @@ import io.sealift.model.CopyJobId;
 import io.sealift.model.FailureCode;
 import io.sealift.model.ImageId;
 import io.sealift.protocol.api.JobJson;
-import io.sealift.protocol.api.OpenEnum;
 import io.sealift.protocol.api.TargetJson;
 import io.sealift.protocol.api.TargetJson.FailureJson;
 import io.sealift.protocol.api.TargetJson.TargetDisk;
@@ -162,8 +161,8 @@ public final class JobReader {
     return new JobJson(
         job.jobId(),
         job.account(),
-        OpenEnum.of(job.kind()),
-        OpenEnum.of(job.state()),
+        job.kind(),
+        job.state(),
         isPaused(state, job) ? Optional.of(true) : Optional.empty(),
         isRestartable(state, job) ? Optional.of(true) : Optional.empty(),
         version.map(id -> id.nameId().name()),
@@ -218,7 +217,7 @@ public final class JobReader {
         target.imageId(),
         target.snapshots(),
         KeyDisplayNames.nameOf(state, target.keyReference()),
-        OpenEnum.of(TargetStateName.of(target.state().getClass())),
+        TargetStateName.of(target.state().getClass()),
         targetProgress.percent(),
         targetProgress.bytesTotal(),
         targetProgress.bytesDone(),
@@ -238,7 +237,7 @@ public final class JobReader {
     return new WaitingReasons(state, agents, progress, now)
         .of(target)
         .filter(reason ->
-            !isRetrying(state, target, FailureCode.valueOf(reason.code().text()))
+            !isRetrying(state, target, reason.code())
                 || progress.of(state, target, now).bytesPerSecond().isEmpty());
   }
 
@@ -324,10 +323,10 @@ public final class JobReader {
 
   private static TimelineJson.Step step(TargetState state) {
     return new TimelineJson.Step(
-        OpenEnum.of(TargetStateName.of(state.getClass())),
+        TargetStateName.of(state.getClass()),
         state.since(),
         state instanceof TargetState.CreateFailed failed
-            ? Optional.of(OpenEnum.of(failed.code()))
+            ? Optional.of(failed.code())
             : Optional.empty());
   }
 

@@ -13,7 +13,6 @@ import io.sealift.protocol.api.KeyProtectionJson;
 import io.sealift.protocol.api.KeyProtectionJson.UnprotectedImage;
 import io.sealift.protocol.api.LinkJson;
 import io.sealift.protocol.api.LinkJson.LinkState;
-import io.sealift.protocol.api.OpenEnum;
 import io.sealift.protocol.api.ProgramJson;
 import io.sealift.protocol.api.ScrubJson;
 import io.sealift.protocol.api.StoreJson;
@@ -43,8 +42,8 @@ public final class RegionJsonMapper {
         agent.agentId(),
         agent.region(),
         ProgramJson.of(agent.program()),
-        OpenEnum.of(agent.blockEndpoint()),
-        OpenEnum.of(agent.controlEndpoint()),
+        agent.blockEndpoint(),
+        agent.controlEndpoint(),
         UntrustedText.value(agent.certificateSha256()),
         agent.slots(),
         agent.freeSlots(),
@@ -80,7 +79,7 @@ public final class RegionJsonMapper {
         .map(AgentRegistered::storeStatus)
         .map(status ->
             new StoreJson(
-                OpenEnum.of(status.kind()),
+                status.kind(),
                 withLocation
                     ? Optional.of(UntrustedText.value(status.location()))
                     : Optional.empty(),
@@ -115,7 +114,7 @@ public final class RegionJsonMapper {
               accountFilter.and(account -> kind == KeyProtection.Kind.VAULT);
           VaultProtectionIndex index = state.protection();
           return new KeyProtectionJson(
-              OpenEnum.of(kind),
+              kind,
               firstProblem(agents, agent -> agent.keyProtection().problem()),
               index.unprotectedImages(weakest.region(), owners),
               index.unprotectedSnapshots(weakest.region(), owners),
@@ -171,11 +170,10 @@ public final class RegionJsonMapper {
     return new LinkJson(
         source,
         target,
-        OpenEnum.of(
-            successfulProbe.isPresent()
-                ? LinkState.OPEN
-                : probe.isPresent() ? LinkState.CLOSED : LinkState.UNKNOWN),
-        probe.map(LinkProbeResult::address).map(OpenEnum::of),
+        successfulProbe.isPresent()
+            ? LinkState.OPEN
+            : probe.isPresent() ? LinkState.CLOSED : LinkState.UNKNOWN,
+        probe.map(LinkProbeResult::address),
         probe.flatMap(LinkProbeResult::problem).map(reason -> reason.attributedTo(target)),
         successfulProbe.map(LinkProbeResult::roundTripMicros),
         successfulProbe.flatMap(LinkProbeResult::bytesPerSecond),

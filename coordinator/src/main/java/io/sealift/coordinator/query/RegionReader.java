@@ -19,7 +19,6 @@ import io.sealift.protocol.api.AgentJson;
 import io.sealift.protocol.api.BandwidthCalendar;
 import io.sealift.protocol.api.ImageStatus;
 import io.sealift.protocol.api.KeyRingCondition;
-import io.sealift.protocol.api.OpenEnum;
 import io.sealift.protocol.api.RegionJson;
 import io.sealift.protocol.api.SiteContact;
 import io.sealift.protocol.message.AgentMessage.AgentRegistered;
@@ -83,10 +82,9 @@ public record RegionReader(LiveAgents agents, ProgressAggregator progress) {
         region,
         liveAgents.size(),
         Optional.of(
-            OpenEnum.of(
-                liveAgents.isEmpty() && awaitsFirstAgent(state, region)
-                    ? SiteContact.NOT_JOINED
-                    : agents.contacts().of(region, now))),
+            liveAgents.isEmpty() && awaitsFirstAgent(state, region)
+                ? SiteContact.NOT_JOINED
+                : agents.contacts().of(region, now)),
         agents
             .lastHeard(region)
             .or(() -> RegionAbsence.of(state, region).flatMap(RegionAbsence::lastContact)),
@@ -97,7 +95,7 @@ public record RegionReader(LiveAgents agents, ProgressAggregator progress) {
         latestRegistration.map(AgentRegistered::storeTotalBytes).orElse(0L),
         RegionStore.isMissing(state, region),
         PreexistingSnapshotsMarker.isIn(state, region),
-        OpenEnum.of(keyRing.condition()),
+        keyRing.condition(),
         keyRing
             .problem()
             .filter(problem -> isAdministrator && problem.condition() == KeyRingCondition.MISSING)
@@ -143,10 +141,7 @@ public record RegionReader(LiveAgents agents, ProgressAggregator progress) {
                 .limit(MAX_BROKEN_IMAGES)
                 .map(image ->
                     new RegionJson.BrokenImage(
-                        image.imageId(),
-                        image.version().toString(),
-                        image.account(),
-                        OpenEnum.of(status))))
+                        image.imageId(), image.version().toString(), image.account(), status)))
         .limit(MAX_BROKEN_IMAGES)
         .toList();
   }

@@ -12,7 +12,6 @@ import io.sealift.coordinator.state.cluster.ImageVersions;
 import io.sealift.model.KeyReference;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.api.NameJson;
-import io.sealift.protocol.api.OpenEnum;
 import io.sealift.protocol.api.VersionJson;
 import io.sealift.protocol.message.TransferMode;
 import java.time.Instant;
@@ -38,9 +37,7 @@ final class ReplicationRuleJsonMapper {
       regions.add(
           new NameJson.RuleRegion(
               region,
-              chosenKey.equals(KeyReference.DEFAULT)
-                  ? Optional.empty()
-                  : Optional.of(OpenEnum.of(chosenKey)),
+              chosenKey.equals(KeyReference.DEFAULT) ? Optional.empty() : Optional.of(chosenKey),
               KeyDisplayNames.nameOf(state, key),
               rule.optional().contains(region),
               AwaitedRegions.leavesOut(state, rule, region),

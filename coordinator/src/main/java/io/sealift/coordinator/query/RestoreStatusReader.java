@@ -23,7 +23,6 @@ import io.sealift.coordinator.state.Webhook;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.coordinator.state.cluster.ImageVersions;
 import io.sealift.model.RegionId;
-import io.sealift.protocol.api.OpenEnum;
 import io.sealift.protocol.api.OperationJson;
 import io.sealift.protocol.api.OperationState;
 import io.sealift.protocol.api.RestoreJson;
@@ -224,7 +223,7 @@ public record RestoreStatusReader(ClusterState state) {
     return new SuspendedAccessKey(
         id,
         account.accountId(),
-        OpenEnum.of(account.role()),
+        account.role(),
         key.flatMap(Account.StoredAccessKey::scope).map(AccessScope::json),
         key.flatMap(Account.StoredAccessKey::expiresAt),
         key.flatMap(Account.StoredAccessKey::description));

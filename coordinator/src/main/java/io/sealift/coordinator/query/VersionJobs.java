@@ -11,7 +11,6 @@ import io.sealift.model.ShortList;
 import io.sealift.protocol.api.JobJson;
 import io.sealift.protocol.api.JobKind;
 import io.sealift.protocol.api.JobState;
-import io.sealift.protocol.api.OpenEnum;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -76,7 +75,7 @@ record VersionJobs(List<CopyJob> jobs) {
         .with()
         .name(newest.imageVersion().map(id -> id.nameId().name()))
         .version(newest.imageVersion().map(VersionId::number))
-        .state(OpenEnum.of(running.isEmpty() ? combinedState : JobState.RUNNING))
+        .state(running.isEmpty() ? combinedState : JobState.RUNNING)
         .paused(
             !running.isEmpty() && running.stream().allMatch(VersionJobs::isPaused)
                 ? Optional.of(true)

@@ -13,7 +13,6 @@ import io.sealift.coordinator.state.Uplink;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.FailureCode;
 import io.sealift.model.RegionId;
-import io.sealift.protocol.api.OpenEnum;
 import io.sealift.protocol.api.TargetJson.FailureJson;
 import java.time.Instant;
 import java.util.Comparator;
@@ -51,7 +50,7 @@ record WaitingReasons(
   }
 
   private static FailureJson reason(FailureCode code, String message) {
-    return new FailureJson(OpenEnum.of(code), message, FailureAdvice.whileWaiting(code));
+    return new FailureJson(code, message, FailureAdvice.whileWaiting(code));
   }
 
   private Optional<FailureJson> bandwidthOff(TargetCopy target) {
@@ -99,7 +98,7 @@ record WaitingReasons(
         ? Optional.empty()
         : Optional.of(
             new FailureJson(
-                OpenEnum.of(FailureCode.REGION_RESTORED),
+                FailureCode.REGION_RESTORED,
                 Restore.AWAITING_COMPARISON_MESSAGE,
                 FailureAdvice.of(FailureCode.REGION_RESTORED)));
   }
@@ -143,7 +142,7 @@ record WaitingReasons(
             && progress.isAbandoned(target, now)
         ? Optional.of(
             new FailureJson(
-                OpenEnum.of(FailureCode.NO_DATA),
+                FailureCode.NO_DATA,
                 "no data arrives from its import",
                 FailureAdvice.of(FailureCode.NO_DATA)))
         : Optional.empty();

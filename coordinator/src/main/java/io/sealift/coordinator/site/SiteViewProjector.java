@@ -37,7 +37,6 @@ import io.sealift.model.RegionId;
 import io.sealift.model.digest.Hashes;
 import io.sealift.protocol.api.ImageJson;
 import io.sealift.protocol.api.KeyJson;
-import io.sealift.protocol.api.OpenEnum;
 import io.sealift.protocol.api.VersionJson.VersionState;
 import io.sealift.protocol.view.DecisionSequenceNumber;
 import io.sealift.protocol.view.HostAccessKey;
@@ -297,7 +296,7 @@ final class SiteViewProjector {
         // send. Sort the tags, so that all coordinators produce the same JSON.
         json.with().holds(Optional.empty()).tags(new TreeMap<>(json.tags())).build(),
         image.disks(state).map(Snapshot::geometry).toList(),
-        OpenEnum.of(VersionState.valueOf(Version.of(state, image.version()).status().name())),
+        VersionState.valueOf(Version.of(state, image.version()).status().name()),
         asLatest.isPresent(),
         asLatest.flatMap(Latest::notice),
         asLatest.map(Latest::releasedLater).orElse(List.of()),

@@ -5,7 +5,6 @@ import io.sealift.model.RegionId;
 import io.sealift.protocol.api.AccessScopeJson;
 import io.sealift.protocol.api.ImageName;
 import io.sealift.protocol.api.KeyPermission;
-import io.sealift.protocol.api.OpenEnum;
 import java.util.List;
 
 /**
@@ -86,6 +85,6 @@ public record AccessScope(KeyPermission allow, List<RegionId> regions, List<Stri
   }
 
   public AccessScopeJson json() {
-    return new AccessScopeJson(OpenEnum.of(allow), regions, images);
+    return new AccessScopeJson(allow, regions, images);
   }
 }

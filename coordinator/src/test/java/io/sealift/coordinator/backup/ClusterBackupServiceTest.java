@@ -129,7 +129,7 @@ class ClusterBackupServiceTest {
   private void assertAll(BackupState state) {
     assertThat(backups.status().machines())
         .hasSize(2)
-        .allMatch(machine -> machine.state().is(state));
+        .allMatch(machine -> machine.state() == state);
   }
 
   @Test
@@ -155,7 +155,7 @@ class ClusterBackupServiceTest {
 
     decide();
     rounds(1);
-    assertThat(headOffice().state().is(BackupState.PENDING)).isTrue();
+    assertThat(headOffice().state() == BackupState.PENDING).isTrue();
     rounds(5);
     assertThat(branch.receivedBackups).isEqualTo(2);
   }
@@ -477,7 +477,7 @@ class ClusterBackupServiceTest {
     decide();
     rounds(1);
 
-    assertThat(headOffice().state().is(BackupState.PENDING)).isTrue();
+    assertThat(headOffice().state() == BackupState.PENDING).isTrue();
     assertThat(BackupProblems.all(backups))
         .map(problem -> problem.code().toString())
         .contains("BACKUP_LOCAL");
@@ -515,7 +515,7 @@ class ClusterBackupServiceTest {
     offlineFor(Duration.ofSeconds(10));
 
     assertThat(backups.lacksOffMachineStorage()).isFalse();
-    assertThat(headOffice().state().is(BackupState.PENDING)).isTrue();
+    assertThat(headOffice().state() == BackupState.PENDING).isTrue();
   }
 
   @Test

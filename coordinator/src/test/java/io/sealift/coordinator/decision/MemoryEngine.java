@@ -34,6 +34,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -110,7 +111,8 @@ public final class MemoryEngine {
         && outcome.refusal().isEmpty()
         && outcome
             .importAnswer()
-            .filter(answer -> answer.outcome().isAnyOf(Outcome.NEW_VERSION, Outcome.FILLS))
+            .filter(
+                answer -> EnumSet.of(Outcome.NEW_VERSION, Outcome.FILLS).contains(answer.outcome()))
             .isPresent()) {
       useSmallBlocks(new CopyJobId(outcome.subject().orElseThrow()));
     }

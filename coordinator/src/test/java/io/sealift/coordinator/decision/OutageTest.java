@@ -244,7 +244,7 @@ class OutageTest {
     return new JobReader(progress, agents, Duration.ZERO)
         .job(cluster.state, ACME, target.jobId(), cluster.now)
         .flatMap(job -> job.targets().get(0).waitingReason())
-        .map(reason -> FailureCode.valueOf(reason.code().text()));
+        .map(reason -> reason.code());
   }
 
   @Test

@@ -114,7 +114,7 @@ class UplinkTest {
                     jobs.job(cluster.state, ACME, copyTo(region).jobId(), cluster.now)
                         .orElseThrow())
                 .map(job ->
-                    job.targets().get(0).waitingReason().map(why -> why.code().text()).orElse("")))
+                    job.targets().get(0).waitingReason().map(why -> why.code().name()).orElse("")))
         .containsExactly("", "UPLINK_BUSY");
   }
 

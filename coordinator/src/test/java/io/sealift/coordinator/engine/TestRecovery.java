@@ -49,7 +49,6 @@ import io.sealift.protocol.api.BandwidthCalendar;
 import io.sealift.protocol.api.Build;
 import io.sealift.protocol.api.KeyPermission;
 import io.sealift.protocol.api.KeyRingCondition;
-import io.sealift.protocol.api.OpenEnum;
 import io.sealift.protocol.api.Problem;
 import io.sealift.protocol.api.Remedy;
 import io.sealift.protocol.api.WeeklyHours;
@@ -179,7 +178,7 @@ final class TestRecovery {
         new Problem(
             "NO_AGENT",
             "south",
-            OpenEnum.of(Problem.Severity.NEEDS_PERSON),
+            Problem.Severity.NEEDS_PERSON,
             "south is offline",
             Optional.of("Its hosts still read."),
             TestEntities.AT,

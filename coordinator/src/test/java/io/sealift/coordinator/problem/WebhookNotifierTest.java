@@ -16,7 +16,6 @@ import io.sealift.model.EngineGeneration;
 import io.sealift.model.RandomIdSource;
 import io.sealift.model.TraceParent;
 import io.sealift.net.dial.ProxySettings;
-import io.sealift.protocol.api.OpenEnum;
 import io.sealift.protocol.api.Problem;
 import io.sealift.protocol.message.JsonMessageCodec;
 import io.sealift.protocol.message.MessageFormatException;
@@ -97,7 +96,7 @@ final class WebhookNotifierTest {
     return new Problem(
         code,
         subject,
-        OpenEnum.of(Problem.Severity.NEEDS_PERSON),
+        Problem.Severity.NEEDS_PERSON,
         message,
         Optional.empty(),
         START,

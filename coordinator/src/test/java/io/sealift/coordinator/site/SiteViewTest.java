@@ -184,7 +184,7 @@ class SiteViewTest {
     web.run(VersionAction.WITHDRAW, "web:2");
 
     assertThat(imagesOf(ACME)).extracting(SiteImage::latest).containsExactly(true, false);
-    assertThat(imagesOf(ACME).get(1).state().text()).isEqualTo("WITHDRAWN");
+    assertThat(imagesOf(ACME).get(1).state().name()).isEqualTo("WITHDRAWN");
   }
 
   private VersionWithdrawalHistory history(AccountId reader) {

@@ -125,11 +125,9 @@ public record VmDiskPassphraseService(HostAuthorizer authorizer, Kms kms) {
   }
 
   private static void requireEnabled(KeyJson key) {
-    if (!key.state().is(KeyState.ENABLED)) {
+    if (key.state() != KeyState.ENABLED) {
       String state =
-          (key.state().is(KeyState.PENDING_DELETION)
-                  ? KeyState.PENDING_DELETION
-                  : KeyState.DISABLED)
+          (key.state() == KeyState.PENDING_DELETION ? KeyState.PENDING_DELETION : KeyState.DISABLED)
               .description();
       throw new RefusedException(RefusalReason.KEY_NOT_ENABLED, "key", key.name(), state);
     }

@@ -20,7 +20,6 @@ import io.sealift.model.release.ReleaseHeader;
 import io.sealift.protocol.api.ApiRoute;
 import io.sealift.protocol.api.ErrorJson;
 import io.sealift.protocol.api.KeyJson;
-import io.sealift.protocol.api.OpenEnum;
 import io.sealift.protocol.message.KeyState;
 import io.sealift.protocol.message.TaskMessage;
 import io.sealift.protocol.message.TransferMode;
@@ -266,7 +265,7 @@ class HostRequestsTest {
         id,
         "vms",
         north.region,
-        OpenEnum.of(state),
+        state,
         1,
         Optional.empty(),
         List.of("alias/vms"),

@@ -11,8 +11,8 @@ import io.sealift.protocol.api.ImageJson;
 import io.sealift.protocol.api.ImageJsonBuilder;
 import io.sealift.protocol.api.ImageStatus;
 import io.sealift.protocol.api.KeyJson;
-import io.sealift.protocol.api.OpenEnum;
 import io.sealift.protocol.api.Refusal;
+import io.sealift.protocol.api.VersionJson;
 import io.sealift.protocol.message.JournalPosition;
 import io.sealift.protocol.message.JsonMessageCodec;
 import io.sealift.protocol.message.SignedJournalPosition;
@@ -71,7 +71,7 @@ public final class TestViews {
             .sharedWith(List.of())
             .name(name)
             .version(1)
-            .status(OpenEnum.of(ImageStatus.AVAILABLE))
+            .status(ImageStatus.AVAILABLE)
             .disks(List.of(new ImageJson.ImageDisk(snapshot, 1, 1, digest)))
             .tags(Map.of())
             .createdAt(Instant.EPOCH)
@@ -80,7 +80,7 @@ public final class TestViews {
         new SiteImage(
             image,
             List.of(),
-            new OpenEnum<>("RELEASED"),
+            VersionJson.VersionState.RELEASED,
             true,
             Optional.empty(),
             List.of(),

@@ -10,7 +10,6 @@ import io.sealift.protocol.api.AccountApi;
 import io.sealift.protocol.api.AccountApi.AccessKeyRequest;
 import io.sealift.protocol.api.AccountRole;
 import io.sealift.protocol.api.KeyPermission;
-import io.sealift.protocol.api.OpenEnum;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -132,7 +131,7 @@ public final class AccessKeyCreateCommand extends ClientCommand {
     if (client.call(AccountApi.LIST_ACCOUNTS).accounts().stream()
         .anyMatch(listed ->
             listed.accountId().value().equals(account)
-                && listed.role().equals(OpenEnum.of(AccountRole.ADMINISTRATOR)))) {
+                && listed.role().equals(AccountRole.ADMINISTRATOR))) {
       throw CommandFailure.usage(
           "this key would administer the whole cluster; add --allow push for CI, --allow pull for a"
               + " host, or --allow all for an administrator");

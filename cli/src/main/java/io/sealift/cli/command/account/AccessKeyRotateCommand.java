@@ -10,7 +10,6 @@ import io.sealift.protocol.api.AccountApi.AccessKeyRequest;
 import io.sealift.protocol.api.AccountApi.DisableRequest;
 import io.sealift.protocol.api.AccountApi.NewAccessKey;
 import io.sealift.protocol.api.KeyPermission;
-import io.sealift.protocol.api.OpenEnum;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -86,8 +85,7 @@ public final class AccessKeyRotateCommand extends AccessKeyChangeCommand {
    */
   private KeyPermission permission(AccessScopeJson scope) throws CommandFailure {
     for (KeyPermission permission : KeyPermission.values()) {
-      AccessScopeJson knownScope =
-          new AccessScopeJson(OpenEnum.of(permission), scope.regions(), scope.images());
+      AccessScopeJson knownScope = new AccessScopeJson(permission, scope.regions(), scope.images());
       if (Objects.equals(ApiJson.tree(knownScope), ApiJson.tree(scope))) {
         return permission;
       }

@@ -34,7 +34,7 @@ public final class NotifyAddCommand extends ClientCommand {
     if (format.isEmpty()
         && webhook
             .format()
-            .filter(detectedFormat -> detectedFormat.is(WebhookFormat.JSON))
+            .filter(detectedFormat -> detectedFormat == WebhookFormat.JSON)
             .isPresent()) {
       printNote("this URL gets JSON that Mattermost and Slack read; other chats may need --format");
     }

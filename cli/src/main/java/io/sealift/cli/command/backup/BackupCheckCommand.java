@@ -61,8 +61,8 @@ public final class BackupCheckCommand extends ClientCommand {
             client,
             machine ->
                 machine.lastAt().isEmpty()
-                    && (machine.state().is(BackupState.PENDING)
-                        || machine.state().is(BackupState.OFF)));
+                    && (machine.state() == BackupState.PENDING
+                        || machine.state() == BackupState.OFF));
     BackupDownloader downloader = BackupDownloader.of(client, key).requireCurrentKey();
     List<Checked> results = new ArrayList<>();
     for (MachineBackupJson machine : status.machines()) {

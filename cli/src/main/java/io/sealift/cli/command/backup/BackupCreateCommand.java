@@ -27,7 +27,7 @@ public final class BackupCreateCommand extends ClientCommand {
   protected void run(ApiClient client) throws IOException, InterruptedException {
     client.call(BackupApi.CREATE_BACKUP);
     BackupApi.BackupsJson backups =
-        BackupWaiter.awaitBackups(client, machine -> machine.state().is(BackupState.PENDING));
+        BackupWaiter.awaitBackups(client, machine -> machine.state() == BackupState.PENDING);
     commandOutput.result(backups);
     if (ShortList.isLong(backups.machines())) {
       commandOutput.line(
@@ -43,7 +43,7 @@ public final class BackupCreateCommand extends ClientCommand {
         .ifPresent(file -> commandOutput.line("The head office's last backup is " + file));
     List<String> failures = new ArrayList<>();
     for (MachineBackupJson machine : backups.machines()) {
-      if (!machine.state().is(BackupState.SAFE) && !machine.state().is(BackupState.LOCAL)) {
+      if (machine.state() != BackupState.SAFE && machine.state() != BackupState.LOCAL) {
         failures.add(
             "the backup of %s is not safe: %s"
                 .formatted(machine.machine(), machine.reason().orElse("")));

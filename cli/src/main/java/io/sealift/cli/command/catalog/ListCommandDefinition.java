@@ -41,6 +41,7 @@ import io.sealift.protocol.api.SnapshotJson;
 import io.sealift.protocol.api.TargetJson;
 import io.sealift.protocol.api.TargetStateName;
 import java.time.Instant;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Function;
@@ -185,7 +186,7 @@ public record ListCommandDefinition<A, T>(
                 webhook ->
                     webhook
                         .format()
-                        .map(format -> format.text().toLowerCase(Locale.ROOT))
+                        .map(format -> format.name().toLowerCase(Locale.ROOT))
                         .orElse("json")),
             new Column<>("PENDING", WebhookJson::pendingEvents),
             new Column<>("FAILURE", webhook -> webhook.failure().orElse("-")),
@@ -256,7 +257,7 @@ public record ListCommandDefinition<A, T>(
    * explains jobs that the cluster has started by itself.
    */
   private static String imageLabel(JobJson job) {
-    return ImageNames.version(job) + (job.kind().is(JobKind.REPAIR) ? " (repair)" : "");
+    return ImageNames.version(job) + (job.kind() == JobKind.REPAIR ? " (repair)" : "");
   }
 
   private static String shortKey(String key) {
@@ -307,12 +308,12 @@ public record ListCommandDefinition<A, T>(
    * already implies it.
    */
   private static String progress(JobJson job, TargetJson target) {
-    if (target.state().is(TargetStateName.CREATING)) {
+    if (target.state() == TargetStateName.CREATING) {
       return " " + target.progress() + "%" + JobWatcher.waitingSuffix(target);
     }
     boolean isImplied =
-        target.state().isAnyOf(TargetStateName.AVAILABLE, TargetStateName.CANCELLED)
-            || job.state().is(JobState.FAILED);
+        EnumSet.of(TargetStateName.AVAILABLE, TargetStateName.CANCELLED).contains(target.state())
+            || job.state() == JobState.FAILED;
     return isImplied && job.group().isEmpty()
         ? ""
         : (target.waitingReason().isPresent() ? "" : " " + DisplayText.state(target))

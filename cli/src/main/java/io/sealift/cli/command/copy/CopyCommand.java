@@ -207,7 +207,7 @@ public final class CopyCommand extends AbstractJobWatchingCommand {
   }
 
   private static String formatKeyCheck(PlannedTarget target) {
-    if (target.keyCheck().filter(check -> check.is(KeyCheck.WORKS)).isPresent()) {
+    if (target.keyCheck().filter(check -> check == KeyCheck.WORKS).isPresent()) {
       return "works";
     }
     return target.storeFreeBytes().isPresent()

@@ -64,7 +64,7 @@ final class CachedSiteCatalog {
    */
   boolean hasLostLatest() throws InterruptedException {
     try {
-      return get().find(config.image()).image().status().is(ImageStatus.LOST);
+      return get().find(config.image()).image().status() == ImageStatus.LOST;
     } catch (IOException e) {
       return false; // The error is cached, and the next call of get() throws it again.
     }

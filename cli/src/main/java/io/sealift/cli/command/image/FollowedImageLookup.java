@@ -94,7 +94,7 @@ record FollowedImageLookup(ApiClient client, String image) {
         retries.pause()) {
       List<VersionJson> released =
           find().map(NameJson::versions).orElse(List.of()).stream()
-              .filter(version -> version.state().is(VersionState.RELEASED))
+              .filter(version -> version.state() == VersionState.RELEASED)
               .toList();
       List<VersionCopy> copies =
           released.stream()

@@ -155,7 +155,7 @@ public final class ImageExportCommand extends ClientCommand {
             resolvedImage,
             () -> sites.client().call(TransferApi.DOWNLOAD_IMAGE.of(resolvedImage.imageId())),
             messages::warn);
-    if (!resolvedImage.status().is(ImageStatus.AVAILABLE)) {
+    if (resolvedImage.status() != ImageStatus.AVAILABLE) {
       sourceSelector.preferHeadOffice();
     }
     DownloadJson response = sourceSelector.fetchOffer();

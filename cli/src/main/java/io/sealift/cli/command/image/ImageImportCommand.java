@@ -142,7 +142,7 @@ public final class ImageImportCommand extends AbstractJobWatchingCommand {
         && client
             .call(AccountApi.GET_SESSION)
             .scope()
-            .filter(scope -> scope.allow().is(KeyPermission.SEED))
+            .filter(scope -> scope.allow() == KeyPermission.SEED)
             .isPresent()) {
       throw CommandFailure.usage("--wait: a seed key cannot see releases; leave the option out");
     }
@@ -205,7 +205,7 @@ public final class ImageImportCommand extends AbstractJobWatchingCommand {
     boolean mayBeTruncated =
         allowed.contains(DiskCheck.TRUNCATED)
             || checkResponse.allowedDefects().orElse(List.of()).stream()
-                .anyMatch(defect -> defect.check().is(DiskCheck.TRUNCATED));
+                .anyMatch(defect -> defect.check() == DiskCheck.TRUNCATED);
     try (ImportSourceDisks source = fetch(input, mayBeTruncated)) {
       List<HashedDisk> disks;
       try (ProgressDisplay display = progress()) {
@@ -223,7 +223,7 @@ public final class ImageImportCommand extends AbstractJobWatchingCommand {
           signer.isEmpty()
               ? submitImport(client, request)
               : signer.get().send(request, signed -> submitImport(client, signed));
-      if (response.outcome().is(Outcome.NEW_VERSION)) {
+      if (response.outcome() == Outcome.NEW_VERSION) {
         checks.explain(request, messages());
         checks.warnIfCostly(request, response, messages());
       }
@@ -327,7 +327,7 @@ public final class ImageImportCommand extends AbstractJobWatchingCommand {
         runToEnd(
             new ImportJobRunner(client, response.jobId().orElseThrow().value(), hints()),
             upload,
-            response.outcome().is(Outcome.CONTINUES));
+            response.outcome() == Outcome.CONTINUES);
     clearEarlyExitHint();
     ExitCode exitCode = JobWatcher.exitCode(job);
     if (exitCode != ExitCode.DONE) {
@@ -359,7 +359,7 @@ public final class ImageImportCommand extends AbstractJobWatchingCommand {
                     ? ""
                     : "size %s, ".formatted(QuantityFormat.bytes(sizeBytes)),
                 QuantityFormat.bytesAtRate(upload.sentBytes(), elapsed)));
-    if (image.version() == 1 && !response.outcome().is(Outcome.FILLS)) {
+    if (image.version() == 1 && response.outcome() != Outcome.FILLS) {
       suggest("copy it", "image copy", image.name(), "--to", "REGION");
     }
     return ImportResult.of(image, cluster, upload.sentBytes(), response);

@@ -41,7 +41,7 @@ public final class ImageVerifyCommand extends ClientCommand {
             .filter(copy -> localRegion.equals(Optional.of(copy.region().value())))
             .findFirst()
             .orElse(lookup.image());
-    if (target.status().is(ImageStatus.UNREACHABLE)) {
+    if (target.status() == ImageStatus.UNREACHABLE) {
       target.statusReason().ifPresent(this::printNote);
     }
     OperationJson operation =

@@ -105,10 +105,8 @@ final class ImportDiskChecks {
     // first.
     ImportRequest uncompared = request.withForce(check.comparesDisks());
     if (flaw.isPresent()
-        && client
-            .call(TransferApi.CHECK_IMPORT, uncompared)
-            .outcome()
-            .is(ImportAnswer.Outcome.NEW_VERSION)) {
+        && client.call(TransferApi.CHECK_IMPORT, uncompared).outcome()
+            == ImportAnswer.Outcome.NEW_VERSION) {
       throw new ImageRefusedException(
           "%s, or add --allow %s".formatted(flaw.get().message(), flaw.get().check().word()));
     }

@@ -38,7 +38,7 @@ final class ImportJobRunner {
     JobWatcher watcher = new JobWatcher(client, jobId, waitReasons, hints);
     for (int conflicts = 1; ; conflicts++) {
       JobJson job = watcher.awaitStart();
-      if (!job.targets().get(0).state().is(TargetStateName.CREATING)) {
+      if (job.targets().get(0).state() != TargetStateName.CREATING) {
         return watcher.awaitEnd(ProgressDisplay.SILENT);
       }
       try {

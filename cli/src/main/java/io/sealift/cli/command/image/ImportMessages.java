@@ -23,13 +23,13 @@ record ImportMessages(ImportAnswer response, ImportRequest request, CommandHintF
    */
   List<String> decisionLines() {
     List<String> lines = new ArrayList<>(response.notices());
-    if (response.outcome().is(Outcome.CONTINUES)) {
+    if (response.outcome() == Outcome.CONTINUES) {
       lines.add("continuing " + version());
-    } else if (response.outcome().is(Outcome.FILLS)) {
+    } else if (response.outcome() == Outcome.FILLS) {
       lines.add(
           "%s has this content, so the import fills that version in region %s, with its label, description and tags"
               .formatted(version(), request.region()));
-    } else if (response.outcome().is(Outcome.NEW_VERSION)) {
+    } else if (response.outcome() == Outcome.NEW_VERSION) {
       // List other unfinished imports of this name, but do not cancel them: the user must judge
       // whether they are abandoned or still uploading.
       for (UnfinishedImport other : response.unfinished()) {

@@ -112,7 +112,7 @@ final class ImportSigner {
   }
 
   private static boolean isOutdated(ImportAnswer check) {
-    return check.outcome().is(ImportAnswer.Outcome.OLDER_VERSION);
+    return check.outcome() == ImportAnswer.Outcome.OLDER_VERSION;
   }
 
   private PublisherStatement statementOf(ImportRequest request, ImportAnswer check)

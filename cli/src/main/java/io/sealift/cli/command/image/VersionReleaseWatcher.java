@@ -85,7 +85,7 @@ record VersionReleaseWatcher(
         messages.accept(finalMessage(imageName, version));
         return version;
       }
-      if (version.state().is(VersionState.WAITING)) {
+      if (version.state() == VersionState.WAITING) {
         printBlockingVersion(imageName);
       } else {
         waitReasons.set(formatWaitReason(version));
@@ -112,7 +112,7 @@ record VersionReleaseWatcher(
     StringBuilder line =
         new StringBuilder("%s:%d waits for its turn".formatted(name, versionNumber));
     for (VersionJson other : imageName.versions()) {
-      if (other.state().is(VersionState.CANDIDATE)) {
+      if (other.state() == VersionState.CANDIDATE) {
         line.append(" after %s:%s".formatted(name, other.version()));
         if (hasManyTargets(other)) {
           printReasons(pendingCopies(other));
@@ -153,7 +153,7 @@ record VersionReleaseWatcher(
           + (versionNumber == 1 ? "; for a version of another image, import it with --name" : "");
     }
     String reference = name + ":" + versionNumber;
-    return version.state().is(VersionState.READY)
+    return version.state() == VersionState.READY
         ? reference
             + " is ready"
             + totals(version)
@@ -189,13 +189,13 @@ record VersionReleaseWatcher(
       Optional<NameJson.Rule> rule, VersionJson version, Map<String, String> lastReasonByRegion)
       throws CommandFailure {
 
-    if (version.state().is(VersionState.SKIPPED)) {
+    if (version.state() == VersionState.SKIPPED) {
       throw failure("was skipped, because a newer version took its turn");
     }
-    if (version.state().is(VersionState.WITHDRAWN)) {
+    if (version.state() == VersionState.WITHDRAWN) {
       throw failure("was withdrawn");
     }
-    if (version.state().is(VersionState.UNSIGNED)) {
+    if (version.state() == VersionState.UNSIGNED) {
       throw failure(
           "is not released, because no key of its rule has signed it; repeat the import with --sign"
               + " and such a key");
@@ -219,7 +219,7 @@ record VersionReleaseWatcher(
     }
     boolean isManual = rule.filter(NameJson.Rule::manual).isPresent();
     if (rule.isEmpty()
-        ? version.state().is(VersionState.WAITING)
+        ? version.state() == VersionState.WAITING
         : version.approval().isPresent() && !isManual) {
       throw failure(
           "is not released until you run: "
@@ -227,15 +227,15 @@ record VersionReleaseWatcher(
     }
     boolean waitsOnlyForRule =
         rule.flatMap(NameJson.Rule::pilots).isPresent()
-            ? version.state().is(VersionState.CANDIDATE) && pendingCopies.isEmpty()
-            : version.state().is(VersionState.READY) && !isManual;
+            ? version.state() == VersionState.CANDIDATE && pendingCopies.isEmpty()
+            : version.state() == VersionState.READY && !isManual;
     if (waitsOnlyForRule && rule.filter(NameJson.Rule::held).isPresent()) {
       throw failure(
           "is not released until an administrator runs: " + hints.command("confirm-restore"));
     }
     return pendingCopies.isEmpty()
-        && (version.state().is(VersionState.RELEASED)
-            || (version.state().is(VersionState.READY) && isManual));
+        && (version.state() == VersionState.RELEASED
+            || (version.state() == VersionState.READY && isManual));
   }
 
   private void showProgress(
@@ -254,10 +254,10 @@ record VersionReleaseWatcher(
 
         display.report(
             region,
-            copy.state().is(ImageStatus.MISSING) ? ImageStatus.WAITING.name() : copy.state().text(),
+            copy.state() == ImageStatus.MISSING ? ImageStatus.WAITING.name() : copy.state().name(),
             total * copy.progress() / 100,
             total);
-        if (copy.state().is(ImageStatus.AVAILABLE)
+        if (copy.state() == ImageStatus.AVAILABLE
             && copy.bytesTransferred().isPresent()
             && lastReasonByRegion.remove(region) != null) {
           display.remove(region);

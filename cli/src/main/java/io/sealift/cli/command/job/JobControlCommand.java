@@ -49,7 +49,7 @@ public final class JobControlCommand extends ClientCommand {
     commandOutput.result(changed);
     if (!changed.jobId().equals(before.jobId())) {
       commandOutput.line("The rule copies it in a new job: " + changed.jobId());
-    } else if (route.equals(JobApi.RETRY_JOB) && changed.state().is(JobState.CANCELLED)) {
+    } else if (route.equals(JobApi.RETRY_JOB) && changed.state() == JobState.CANCELLED) {
       commandOutput.line(
           "The rule copies it in a new job as soon as it can; see: "
               + hints().command("image list"));

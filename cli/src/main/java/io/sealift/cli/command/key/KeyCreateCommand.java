@@ -68,7 +68,7 @@ public final class KeyCreateCommand extends ClientCommand {
       return Optional.empty();
     }
     return client.call(KeyApi.LIST_KEYS, ListFilter.NONE.region(targetRegion)).keys().stream()
-        .filter(key -> key.state().is(KeyState.ENABLED) && key.aliases().contains("alias/" + name))
+        .filter(key -> key.state() == KeyState.ENABLED && key.aliases().contains("alias/" + name))
         .map(KeyJson::keyId)
         .findFirst();
   }

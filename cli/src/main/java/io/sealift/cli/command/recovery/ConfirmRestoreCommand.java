@@ -195,7 +195,7 @@ public final class ConfirmRestoreCommand extends ClientCommand {
   private static boolean isRunning(RegionComparison region) {
     return region
         .operation()
-        .filter(operation -> operation.state().is(OperationState.RUNNING))
+        .filter(operation -> operation.state() == OperationState.RUNNING)
         .isPresent();
   }
 

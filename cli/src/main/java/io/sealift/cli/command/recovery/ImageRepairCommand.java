@@ -16,6 +16,7 @@ import io.sealift.protocol.api.JobJson;
 import io.sealift.protocol.api.VersionApi.ImageFound;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -48,7 +49,7 @@ public final class ImageRepairCommand extends AbstractJobWatchingCommand {
   protected void run(ApiClient client) throws IOException, InterruptedException, CommandFailure {
     ImageJson target = chooseDamagedCopy(image.image(client));
     ImageId imageId = target.imageId();
-    if (target.status().is(ImageStatus.AVAILABLE)) {
+    if (target.status() == ImageStatus.AVAILABLE) {
       // A healthy image is no error: an automatic repair may have fixed it already.
       commandOutput.result(new Result(imageId, List.of(), false));
       commandOutput.line(
@@ -84,7 +85,8 @@ public final class ImageRepairCommand extends AbstractJobWatchingCommand {
     }
     List<ImageJson> damagedCopies =
         lookup.copies().stream()
-            .filter(copy -> copy.status().isAnyOf(ImageStatus.DAMAGED, ImageStatus.LOST))
+            .filter(
+                copy -> EnumSet.of(ImageStatus.DAMAGED, ImageStatus.LOST).contains(copy.status()))
             .toList();
     if (damagedCopies.size() > 1) {
       throw CommandFailure.usage(

@@ -11,7 +11,6 @@ import io.sealift.client.report.ExitCode;
 import io.sealift.model.CopyJobId;
 import io.sealift.model.RegionId;
 import io.sealift.model.ShortList;
-import io.sealift.protocol.api.OpenEnum;
 import io.sealift.protocol.api.OperationAccepted;
 import io.sealift.protocol.api.OperationJson;
 import io.sealift.protocol.api.OperationState;
@@ -40,7 +39,7 @@ public final class RebuildCommand extends ClientCommand {
   private record Report(
       RegionId region,
       CopyJobId operationId,
-      OpenEnum<OperationState> state,
+      OperationState state,
       Optional<String> result,
       Optional<String> failure,
       Optional<List<String>> lines) {

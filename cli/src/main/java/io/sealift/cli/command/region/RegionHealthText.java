@@ -3,7 +3,6 @@ package io.sealift.cli.command.region;
 import io.sealift.cli.terminal.DisplayText;
 import io.sealift.client.report.QuantityFormat;
 import io.sealift.protocol.api.KeyRingCondition;
-import io.sealift.protocol.api.OpenEnum;
 import io.sealift.protocol.api.RegionJson;
 import io.sealift.protocol.message.StoreStatus;
 import java.util.Optional;
@@ -28,7 +27,7 @@ public final class RegionHealthText {
 
   /** Returns the type and health of the key ring's protection, as in {@code Vault, unavailable}. */
   public static String keys(RegionJson region) {
-    return region.keyRing().is(KeyRingCondition.IN_ORDER)
+    return region.keyRing() == KeyRingCondition.IN_ORDER
         ? region
             .keyProtection()
             .map(protection -> kindAndHealth(protection.kind(), protection.problem(), "ok"))
@@ -36,11 +35,10 @@ public final class RegionHealthText {
         : DisplayText.constant(region.keyRing());
   }
 
-  private static String kindAndHealth(
-      OpenEnum<?> kind, Optional<String> problem, String healthyText) {
+  private static String kindAndHealth(Enum<?> kind, Optional<String> problem, String healthyText) {
     String name =
-        switch (kind.text()) {
-          case "S3", "TPM" -> kind.text();
+        switch (kind.name()) {
+          case "S3", "TPM" -> kind.name();
           case "VAULT" -> "Vault";
           default -> DisplayText.constant(kind);
         };

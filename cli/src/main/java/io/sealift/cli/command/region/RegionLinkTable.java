@@ -3,7 +3,6 @@ package io.sealift.cli.command.region;
 import io.sealift.cli.terminal.CommandOutput;
 import io.sealift.client.report.QuantityFormat;
 import io.sealift.protocol.api.LinkJson;
-import io.sealift.protocol.api.OpenEnum;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -65,7 +64,7 @@ public final class RegionLinkTable {
   private static String state(LinkJson link) {
     if (link.problem().isPresent()) {
       return "closed: %s (%s)"
-          .formatted(link.address().map(OpenEnum::text).orElse(""), link.problem().get());
+          .formatted(link.address().map(Object::toString).orElse(""), link.problem().get());
     }
     if (link.tunnel().orElse(false)) {
       return "open, through the head office's port";

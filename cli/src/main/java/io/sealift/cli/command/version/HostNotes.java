@@ -29,18 +29,18 @@ final class HostNotes {
     long latestCount =
         hosts.stream()
             .filter(host ->
-                !host.state().is(FollowerState.UNKNOWN) && !host.state().is(FollowerState.SILENT))
+                host.state() != FollowerState.UNKNOWN && host.state() != FollowerState.SILENT)
             .filter(host -> host.version().isPresent() && host.version().equals(imageName.latest()))
             .count();
     long pilotCount =
         hosts.stream()
             .filter(host ->
-                host.state().is(FollowerState.CURRENT)
+                host.state() == FollowerState.CURRENT
                     && host.version().orElse(0) > imageName.latest().orElse(0))
             .count();
     String latest = imageName.latest().map(number -> ":" + number).orElse("");
     long unknownCount =
-        hosts.stream().filter(host -> host.state().is(FollowerState.UNKNOWN)).count();
+        hosts.stream().filter(host -> host.state() == FollowerState.UNKNOWN).count();
     notes.add(
         "%s%s is on %d of %s%s%s"
             .formatted(
@@ -51,7 +51,7 @@ final class HostNotes {
                 pilotCount == 0 ? "" : "; the pilot version is on " + pilotCount,
                 unknownCount == 0 ? "" : "; %d unknown".formatted(unknownCount)));
     for (FollowerJson host : hosts) {
-      if (host.state().is(FollowerState.UNKNOWN)) {
+      if (host.state() == FollowerState.UNKNOWN) {
         notes.add(
             "  %s in %s (%s): unknown since %s"
                 .formatted(
@@ -59,7 +59,7 @@ final class HostNotes {
                     host.region(),
                     host.entry(),
                     ReadableTime.local(host.reportedAt(), now)));
-      } else if (!host.state().is(FollowerState.CURRENT) || host.error().isPresent()) {
+      } else if (host.state() != FollowerState.CURRENT || host.error().isPresent()) {
         String installedVersion =
             host.version().map(number -> imageName.name() + ":" + number).orElse("no version");
         notes.add(
@@ -78,15 +78,15 @@ final class HostNotes {
   }
 
   private static String lagReason(FollowerJson host, Instant now) {
-    if (host.state().is(FollowerState.WITHDRAWN) && host.error().isEmpty()) {
+    if (host.state() == FollowerState.WITHDRAWN && host.error().isEmpty()) {
       return "that version is withdrawn";
     }
-    if (host.state().is(FollowerState.SILENT)) {
+    if (host.state() == FollowerState.SILENT) {
       return "its last report came " + QuantityFormat.age(host.reportedAt(), now);
     }
     return host.error()
         .orElse(
-            host.state().is(FollowerState.WAITING)
+            host.state() == FollowerState.WAITING
                 ? "its region is behind"
                 : "waits for its next pass");
   }

@@ -12,13 +12,13 @@ import io.sealift.model.ShortList;
 import io.sealift.protocol.api.ImageStatus;
 import io.sealift.protocol.api.NameJson;
 import io.sealift.protocol.api.NameJson.RuleRegion;
-import io.sealift.protocol.api.OpenEnum;
 import io.sealift.protocol.api.ShareJson;
 import io.sealift.protocol.api.VersionJson;
 import io.sealift.protocol.api.VersionJson.VersionCopy;
 import io.sealift.protocol.api.VersionJson.VersionState;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -157,16 +157,17 @@ final class ImageVersionTable {
 
   private static String version(VersionJson version) {
     List<String> marks = new ArrayList<>();
-    OpenEnum<VersionState> state = version.state();
+    VersionState state = version.state();
     // A pilot site's own list calls its ready version the latest.
-    if (state.is(VersionState.READY) && (version.latest() || !version.pilots().isEmpty())) {
+    if (state == VersionState.READY && (version.latest() || !version.pilots().isEmpty())) {
       marks.add("pilot");
     } else if (version.latest()) {
       marks.add("latest");
-    } else if (state.isAnyOf(
-        VersionState.READY, VersionState.SKIPPED, VersionState.WITHDRAWN, VersionState.UNSIGNED)) {
+    } else if (EnumSet.of(
+            VersionState.READY, VersionState.SKIPPED, VersionState.WITHDRAWN, VersionState.UNSIGNED)
+        .contains(state)) {
       marks.add(DisplayText.constant(state));
-    } else if (state.is(VersionState.WAITING)) {
+    } else if (state == VersionState.WAITING) {
       marks.add("queued");
     }
     if (version.pinned()) {
@@ -176,13 +177,13 @@ final class ImageVersionTable {
   }
 
   private static String cell(VersionCopy copy) {
-    if (copy.state().is(ImageStatus.AVAILABLE)) {
+    if (copy.state() == ImageStatus.AVAILABLE) {
       return "ok";
     }
-    if (copy.state().is(ImageStatus.CREATING)) {
+    if (copy.state() == ImageStatus.CREATING) {
       return copy.paused().orElse(false) ? "paused" : copy.progress() + " %";
     }
-    return copy.state().is(ImageStatus.MISSING) ? "waiting" : DisplayText.constant(copy.state());
+    return copy.state() == ImageStatus.MISSING ? "waiting" : DisplayText.constant(copy.state());
   }
 
   private static String summary(Row row) {
@@ -230,7 +231,7 @@ final class ImageVersionTable {
         ShortList.lines(
             rows.stream()
                 .flatMap(row -> row.copies().values().stream())
-                .filter(copy -> copy.state().is(ImageStatus.UNREACHABLE))
+                .filter(copy -> copy.state() == ImageStatus.UNREACHABLE)
                 .flatMap(copy -> copy.reason().stream())
                 .distinct()
                 .toList()));
@@ -249,7 +250,7 @@ final class ImageVersionTable {
     }
     List<VersionCopy> copies =
         row.copies().values().stream()
-            .filter(copy -> !copy.state().is(ImageStatus.UNREACHABLE))
+            .filter(copy -> copy.state() != ImageStatus.UNREACHABLE)
             .toList();
     notes.addAll(
         ShortList.lines(

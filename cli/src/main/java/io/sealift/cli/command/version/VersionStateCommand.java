@@ -97,7 +97,7 @@ public class VersionStateCommand extends ClientCommand {
             && imageName.versions().stream()
                 .anyMatch(candidate ->
                     candidate.version() == image.version()
-                        && !candidate.state().is(VersionState.RELEASED));
+                        && candidate.state() != VersionState.RELEASED);
     commandOutput.line(
         "%s is %s; %s"
             .formatted(

@@ -22,7 +22,6 @@ import io.sealift.model.ImageId;
 import io.sealift.model.KeyReference;
 import io.sealift.protocol.api.ImageApi;
 import io.sealift.protocol.api.ImageJson;
-import io.sealift.protocol.api.OpenEnum;
 import io.sealift.protocol.api.VersionApi.ImageFound;
 import io.sealift.protocol.message.TextSanitizer;
 import io.sealift.protocol.view.HostApi;
@@ -227,8 +226,8 @@ public final class DiskCreateCommand extends ClientCommand {
     }
     return image
         .keyId()
-        .filter(keyId -> !keyId.is(KeyReference.SERVICE))
-        .map(OpenEnum::text)
+        .filter(keyId -> !keyId.equals(KeyReference.SERVICE))
+        .map(Object::toString)
         .orElse("service");
   }
 

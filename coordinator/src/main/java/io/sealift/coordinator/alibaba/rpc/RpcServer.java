@@ -147,7 +147,7 @@ public final class RpcServer implements Handler<HttpServerRequest> {
             consequences.stream()
                 .map(entry ->
                     new ResponseFields()
-                        .put("Kind", entry.kind().text())
+                        .put("Kind", entry.kind().name())
                         .put("Subject", entry.subject())
                         .put("Text", entry.text())));
   }

@@ -37,7 +37,6 @@ import io.sealift.protocol.api.AccountApi.NewAccount;
 import io.sealift.protocol.api.AccountApi.UndoneRecords;
 import io.sealift.protocol.api.AccountRole;
 import io.sealift.protocol.api.KeyPermission;
-import io.sealift.protocol.api.OpenEnum;
 import io.sealift.protocol.api.RefusedException;
 import io.sealift.security.authority.LoginString;
 import io.sealift.security.signature.AccessKey;
@@ -84,7 +83,7 @@ public record AccountsResource(
   private AccountJson toJson(ClusterState state, Account account) {
     return new AccountJson(
         account.accountId(),
-        OpenEnum.of(account.role()),
+        account.role(),
         account.createdAt(),
         account.accessKeys().stream()
             .map(key ->

@@ -53,8 +53,7 @@ public record DryRunKeyChecks(DryRunKeyChecks.KeyChecker keyChecker) {
 
   private CompletionStage<PlannedTarget> checkKeys(
       AccountId account, TraceParent trace, PlannedTarget target, String field) {
-    KeyReference key =
-        target.keyId().map(id -> new KeyReference(id.text())).orElse(KeyReference.DEFAULT);
+    KeyReference key = target.keyId().orElse(KeyReference.DEFAULT);
     return keyChecker
         .checkKey(target.region(), new KeyTestRequest(account, key), trace)
         .thenApply(refusal -> withCheckResult(target, field, refusal));

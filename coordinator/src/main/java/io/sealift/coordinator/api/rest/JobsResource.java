@@ -77,7 +77,7 @@ public record JobsResource(
     CopyJobId id = jobId(call);
     int waitMillis = call.query(JobWait.class).waitMillis().orElse(0);
     JobJson job = requireJob(call, id);
-    if (waitMillis == 0 || !job.state().is(JobState.RUNNING)) {
+    if (waitMillis == 0 || job.state() != JobState.RUNNING) {
       return CompletableFuture.completedFuture(Response.ok(job));
     }
     return waiter
@@ -191,9 +191,7 @@ public record JobsResource(
 
   private static Event event(JobJson job) {
     return new Event(
-        "job",
-        job,
-        job.state().is(JobState.RUNNING) ? StreamPosition.ONGOING : StreamPosition.LAST);
+        "job", job, job.state() == JobState.RUNNING ? StreamPosition.ONGOING : StreamPosition.LAST);
   }
 
   private JobJson requireJob(RestCall call, CopyJobId id) {

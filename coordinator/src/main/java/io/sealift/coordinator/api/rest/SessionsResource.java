@@ -17,7 +17,6 @@ import io.sealift.protocol.api.AccountApi.NewToken;
 import io.sealift.protocol.api.AccountApi.SessionJson;
 import io.sealift.protocol.api.AccountApi.SignInLinkJson;
 import io.sealift.protocol.api.AccountApi.TokenJson;
-import io.sealift.protocol.api.OpenEnum;
 import io.sealift.protocol.api.RefusalReason;
 import io.sealift.protocol.api.RefusedException;
 import io.sealift.security.signature.BearerToken;
@@ -82,7 +81,7 @@ public record SessionsResource(Authenticator authenticator, SessionCookie cookie
     CallerIdentity identity = call.identity();
     return new SessionJson(
         identity.account(),
-        OpenEnum.of(identity.role()),
+        identity.role(),
         identity.scope().map(AccessScope::json),
         identity.expiresAt(),
         call.session().map(token -> token.signedInAt().plus(SessionAuthenticator.MAX_LIFETIME)),

@@ -9,7 +9,6 @@ import io.sealift.coordinator.problem.WebhookFailure;
 import io.sealift.coordinator.state.Webhook;
 import io.sealift.protocol.api.AccountApi;
 import io.sealift.protocol.api.AccountApi.WebhookJson;
-import io.sealift.protocol.api.OpenEnum;
 import io.sealift.protocol.api.RefusedException;
 import java.util.List;
 import java.util.Optional;
@@ -79,6 +78,6 @@ public record WebhooksResource(WebhookClient client) {
         webhook.origin(),
         webhook.pending().size(),
         webhook.failure(),
-        Optional.of(OpenEnum.of(webhook.effectiveFormat())));
+        Optional.of(webhook.effectiveFormat()));
   }
 }

@@ -269,9 +269,7 @@ public record ConsequenceDecider(
   /** Returns the list for these consequences, the gravest first. */
   public static ConsequenceList summarize(List<Consequence> consequences) {
     List<Consequence> sorted =
-        consequences.stream()
-            .sorted(Comparator.comparing(entry -> Kind.valueOf(entry.kind().text())))
-            .toList();
+        consequences.stream().sorted(Comparator.comparing(entry -> entry.kind())).toList();
     List<Consequence> listed =
         new ArrayList<>(sorted.subList(0, Math.min(MAX_LISTED, sorted.size())));
     if (sorted.size() > MAX_LISTED) {

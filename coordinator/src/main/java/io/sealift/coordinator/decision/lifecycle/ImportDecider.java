@@ -30,7 +30,6 @@ import io.sealift.protocol.api.ImportAnswer;
 import io.sealift.protocol.api.ImportAnswer.Outcome;
 import io.sealift.protocol.api.ImportRequest;
 import io.sealift.protocol.api.JobKind;
-import io.sealift.protocol.api.OpenEnum;
 import io.sealift.protocol.api.RefusalReason;
 import io.sealift.protocol.api.RefusedException;
 import io.sealift.protocol.message.CopyRequest;
@@ -264,7 +263,7 @@ public final class ImportDecider implements Decider {
             .map(Image::version)
             .or(() -> state().job(job).flatMap(CopyJob::imageVersion));
     return new ImportAnswer(
-        OpenEnum.of(match.outcome()),
+        match.outcome(),
         request.name(),
         version.map(VersionId::number),
         target.flatMap(TargetCopy::imageId),

@@ -44,13 +44,12 @@ public record LostReleaseRestorer(DecisionContext context, RegionId region) impl
     if (matched.isEmpty() || matched.get().has(Status.WITHDRAWN)) {
       return;
     }
-    if (siteImage.state().is(VersionState.RELEASED)) {
+    if (siteImage.state() == VersionState.RELEASED) {
       mergeReleased(versions, matched.get());
     } else if (recoveryOf(matched.get()).proof() != Proof.RELEASED) {
       mergeUnreleased(
           matched.get(),
-          !siteImage.state().is(VersionState.WAITING)
-              && !siteImage.state().is(VersionState.CANDIDATE));
+          siteImage.state() != VersionState.WAITING && siteImage.state() != VersionState.CANDIDATE);
     }
   }
 

@@ -25,7 +25,6 @@ import io.sealift.protocol.api.ImportAnswer.UnfinishedImport;
 import io.sealift.protocol.api.ImportAnswerBuilder;
 import io.sealift.protocol.api.ImportRequest;
 import io.sealift.protocol.api.ImportedFrom;
-import io.sealift.protocol.api.OpenEnum;
 import io.sealift.protocol.api.RefusedException;
 import io.sealift.protocol.publisher.PublisherSignature;
 import io.sealift.protocol.publisher.PublisherStatement;
@@ -457,7 +456,7 @@ public final class ImportVersionMatcher {
   /** Converts the match to the API's response. The caller adds the job, if it starts one. */
   public ImportAnswer toResponse(ImportVersionMatch match) {
     return ImportAnswerBuilder.builder()
-        .outcome(OpenEnum.of(match.outcome()))
+        .outcome(match.outcome())
         .name(request.name())
         .version(match.version().map(VersionId::number))
         .notices(match.notices())

@@ -85,7 +85,7 @@ final class Schemas {
     TypeElement element = (TypeElement) ((DeclaredType) type).asElement();
     List<? extends TypeMirror> parts = ((DeclaredType) type).getTypeArguments();
     return switch (element.getSimpleName().toString()) {
-      case "Optional", "OpenEnum" -> of(parts.get(0));
+      case "Optional" -> of(parts.get(0));
       case "List" -> schema.put("type", "array").set("items", of(parts.get(0)));
       case "Map" -> schema.put("type", "object").set("additionalProperties", of(parts.get(1)));
       case "String", "ReleaseNumber" -> schema.put("type", "string");

@@ -10,7 +10,6 @@ import io.sealift.model.TraceParent;
 import io.sealift.protocol.api.JobApi.KeyCheck;
 import io.sealift.protocol.api.JobApi.PlannedTarget;
 import io.sealift.protocol.api.JobApi.TargetProblem;
-import io.sealift.protocol.api.OpenEnum;
 import io.sealift.protocol.message.KeyTestRequest;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,7 +38,7 @@ class DryRunKeyChecksTest {
         false,
         1,
         0,
-        key.map(OpenEnum::of),
+        key,
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),
@@ -73,10 +72,7 @@ class DryRunKeyChecksTest {
 
     assertThat(targets)
         .extracting(target -> target.keyCheck().orElseThrow())
-        .containsExactly(
-            OpenEnum.of(KeyCheck.WORKS),
-            OpenEnum.of(KeyCheck.REFUSED),
-            OpenEnum.of(KeyCheck.UNANSWERED));
+        .containsExactly(KeyCheck.WORKS, KeyCheck.REFUSED, KeyCheck.UNANSWERED);
     assertThat(targets.get(1).problem().orElseThrow().field()).isEqualTo("targets[1].keyId");
     assertThat(targets.get(1).problem().orElseThrow().code()).isEqualTo("KEY_DISABLED");
     assertThat(targets.get(2).problem()).as("the copy waits for an agent").isEmpty();

@@ -11,7 +11,6 @@ import io.sealift.model.KeyReference;
 import io.sealift.protocol.api.BaseJson;
 import io.sealift.protocol.api.JobApi.PlannedTarget;
 import io.sealift.protocol.api.JobApi.TargetProblem;
-import io.sealift.protocol.api.OpenEnum;
 import io.sealift.protocol.api.Refusal;
 import io.sealift.protocol.api.RefusalReason;
 import java.util.List;
@@ -33,7 +32,7 @@ final class DryRunTest extends WithApi {
             false,
             17,
             3,
-            Optional.of(KeyReference.SERVICE).map(OpenEnum::of),
+            Optional.of(KeyReference.SERVICE),
             Optional.empty(),
             Optional.of(new BaseJson("m-old", "web:1")),
             Optional.of(5L),

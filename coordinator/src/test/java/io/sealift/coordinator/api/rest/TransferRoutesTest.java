@@ -27,7 +27,6 @@ import io.sealift.protocol.api.ImportAnswer;
 import io.sealift.protocol.api.ImportAnswerBuilder;
 import io.sealift.protocol.api.JobKind;
 import io.sealift.protocol.api.JobState;
-import io.sealift.protocol.api.OpenEnum;
 import io.sealift.protocol.api.TransferApi.UploadedDisk;
 import io.sealift.protocol.ticket.TicketVerifier;
 import io.sealift.protocol.ticket.TransferTicket;
@@ -80,7 +79,7 @@ final class TransferRoutesTest extends WithApi {
             "j-up", account, JobKind.IMPORT, JobState.RUNNING, new TargetState.Preflight(NOW));
         return FakeEngine.accepted(
             ImportAnswerBuilder.builder()
-                .outcome(OpenEnum.of(ImportAnswer.Outcome.NEW_VERSION))
+                .outcome(ImportAnswer.Outcome.NEW_VERSION)
                 .name("new")
                 .jobId(Optional.of(new CopyJobId("j-up")))
                 .notices(List.of())

@@ -23,8 +23,8 @@ import io.sealift.coordinator.state.TestSigner;
 import io.sealift.model.AccountId;
 import io.sealift.protocol.api.AccountRole;
 import io.sealift.protocol.api.ImageJson;
-import io.sealift.protocol.api.OpenEnum;
 import io.sealift.protocol.api.RestoreJson;
+import io.sealift.protocol.api.VersionJson;
 import io.sealift.protocol.message.JournalHistory;
 import io.sealift.protocol.message.JournalPosition;
 import io.sealift.protocol.message.ReportMessage;
@@ -267,7 +267,7 @@ class LostStateTest {
             new SiteImage(
                 image,
                 List.of(),
-                new OpenEnum<>("RELEASED"),
+                VersionJson.VersionState.RELEASED,
                 true,
                 Optional.empty(),
                 List.of(),

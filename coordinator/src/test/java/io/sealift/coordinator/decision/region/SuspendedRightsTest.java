@@ -24,7 +24,6 @@ import io.sealift.model.AccountId;
 import io.sealift.model.EngineGeneration;
 import io.sealift.model.KeyId;
 import io.sealift.protocol.api.AccountRole;
-import io.sealift.protocol.api.OpenEnum;
 import io.sealift.protocol.api.OperationJson;
 import io.sealift.protocol.message.KeyDescription;
 import io.sealift.protocol.message.KeyState;
@@ -145,7 +144,7 @@ class SuspendedRightsTest {
 
     assertThat(new RestoreStatusReader(cluster.state).read().keyChanges())
         .extracting(OperationJson::kind)
-        .containsExactly(OpenEnum.of(OperationJson.Kind.KEY_DISABLE));
+        .containsExactly(OperationJson.Kind.KEY_DISABLE);
     cluster.done(ADMIN, TestStores.enablingAll());
     assertThat(new RestoreStatusReader(cluster.state).read().keyChanges()).isEmpty();
   }

@@ -29,7 +29,6 @@ import io.sealift.protocol.api.ImportAnswer;
 import io.sealift.protocol.api.ImportAnswer.Outcome;
 import io.sealift.protocol.api.ImportRequest;
 import io.sealift.protocol.api.KeyPermission;
-import io.sealift.protocol.api.OpenEnum;
 import io.sealift.protocol.message.TaskMessage;
 import java.util.List;
 import java.util.Map;
@@ -92,7 +91,7 @@ final class SeedKeyTest {
 
     assertThat(seeded(request("a", SOUTH)).jobId()).isEqualTo(job);
 
-    assertThat(answer(request("a", SOUTH)).outcome()).isEqualTo(OpenEnum.of(Outcome.UP_TO_DATE));
+    assertThat(answer(request("a", SOUTH)).outcome()).isEqualTo(Outcome.UP_TO_DATE);
     assertThat(web.availableIn(SOUTH)).containsExactly(1);
   }
 
@@ -208,7 +207,7 @@ final class SeedKeyTest {
     ImportAnswer answer =
         answer(request("a", SOUTH).withDisks(List.of()).withDigest(there.digest(cluster.state)));
 
-    assertThat(answer.outcome()).isEqualTo(OpenEnum.of(Outcome.DISKS_NEEDED));
+    assertThat(answer.outcome()).isEqualTo(Outcome.DISKS_NEEDED);
     assertThat(answer.imageId()).isEmpty();
   }
 

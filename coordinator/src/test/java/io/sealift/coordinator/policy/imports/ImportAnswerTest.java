@@ -24,7 +24,6 @@ import io.sealift.protocol.api.ImportAnswer.UnfinishedImport;
 import io.sealift.protocol.api.ImportRequest;
 import io.sealift.protocol.api.ImportedFrom;
 import io.sealift.protocol.api.KeyPermission;
-import io.sealift.protocol.api.OpenEnum;
 import io.sealift.protocol.api.Refusal;
 import io.sealift.protocol.api.RefusalReason;
 import java.time.Duration;
@@ -56,7 +55,7 @@ class ImportAnswerTest {
     CommandOutcome outcome = web.cluster.command(ACME, command);
     assertThat(outcome.importAnswer().map(ImportAnswer::outcome))
         .as("%s", outcome)
-        .contains(OpenEnum.of(expected));
+        .contains(expected);
     return outcome.importAnswer().orElseThrow();
   }
 

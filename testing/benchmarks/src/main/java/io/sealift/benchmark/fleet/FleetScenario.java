@@ -262,7 +262,7 @@ final class FleetScenario {
   private List<String> sitesWith(int version) throws IOException, InterruptedException {
     VersionJson newest = newest();
     return newest.regions().stream()
-        .filter(copy -> newest.version() == version && copy.state().is(ImageStatus.AVAILABLE))
+        .filter(copy -> newest.version() == version && copy.state() == ImageStatus.AVAILABLE)
         .map(copy -> copy.region().value())
         .toList();
   }

@@ -118,7 +118,7 @@ public record SourceImage(
         dataBytes(),
         () -> JobWatcher.hasEnded(cluster.client().call(job, JobWatcher.LONG_POLL)));
     JobJson ended = cluster.client().call(job);
-    if (!ended.state().is(JobState.SUCCEEDED)) {
+    if (ended.state() != JobState.SUCCEEDED) {
       throw new IOException("the job failed: " + JobWatcher.failure(ended).orElse(""));
     }
     return ended.targets().get(0);

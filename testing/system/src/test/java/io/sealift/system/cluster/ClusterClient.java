@@ -16,7 +16,6 @@ import io.sealift.protocol.api.ApiRoute;
 import io.sealift.protocol.api.Empty;
 import io.sealift.protocol.api.ImageApi;
 import io.sealift.protocol.api.ImageJson;
-import io.sealift.protocol.api.OpenEnum;
 import io.sealift.protocol.api.RegionApi;
 import io.sealift.protocol.api.SiteApi;
 import io.sealift.protocol.api.SitesJson;
@@ -328,7 +327,7 @@ public final class ClusterClient {
   /** Returns a new passphrase for a VM's disk, with its wrapped form. It has the image's key. */
   DiskPassphrase diskKey(String imageId) throws IOException, InterruptedException {
     ImageJson image = rest.call(ImageApi.GET_IMAGE.of(new ImageId(imageId)));
-    String key = image.keyId().map(OpenEnum::text).orElse("service");
+    String key = image.keyId().map(Object::toString).orElse("service");
     return sites()
         .call(
             image.region().value(),

@@ -60,8 +60,8 @@ public record SimulatedImages(SimulatedCluster cluster) {
     ImportAnswer answer = office.call(key, TransferApi.CREATE_IMPORT, request);
     String job =
         answer.jobId().orElseThrow(() -> new IOException("no job: " + answer.outcome())).value();
-    if (!answer.outcome().is(ImportAnswer.Outcome.COPIES)
-        && !answer.outcome().is(ImportAnswer.Outcome.UP_TO_DATE)) {
+    if (answer.outcome() != ImportAnswer.Outcome.COPIES
+        && answer.outcome() != ImportAnswer.Outcome.UP_TO_DATE) {
       SimulatedProcess user =
           simulation
               .currentProcess()

@@ -25,7 +25,7 @@ public record SafeBackups(SimulatedCluster cluster, Operator operator) {
   public int check() throws IOException, InterruptedException {
     List<BackupApi.MachineBackupJson> safe =
         cluster.office().call(BackupApi.GET_BACKUPS).machines().stream()
-            .filter(machine -> machine.state().is(BackupApi.BackupState.SAFE))
+            .filter(machine -> machine.state() == BackupApi.BackupState.SAFE)
             .toList();
     for (BackupApi.MachineBackupJson machine : safe) {
       assertThat(machine.keptAt())

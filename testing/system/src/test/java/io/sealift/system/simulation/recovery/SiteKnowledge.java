@@ -142,7 +142,7 @@ public final class SiteKnowledge {
     for (SiteImage siteImage : viewOf(branch)) {
       ImageJson image = siteImage.image();
       VersionId version = new ImageNameId(image.owner(), image.name()).version(image.version());
-      if (image.status().is(ImageStatus.AVAILABLE)) {
+      if (image.status() == ImageStatus.AVAILABLE) {
         numbers.add(new UsedNumber(region, version, image.digest()));
       }
       Predicate<ClusterState> isWithdrawn =
@@ -152,7 +152,7 @@ public final class SiteKnowledge {
                   .flatMap(build ->
                       ImageNameRecord.of(later, version.nameId()).withdrawnAs(build).findAny())
                   .isPresent();
-      if (siteImage.state().is(VersionJson.VersionState.WITHDRAWN) && isWithdrawn.test(state)) {
+      if (siteImage.state() == VersionJson.VersionState.WITHDRAWN && isWithdrawn.test(state)) {
         missing.add(new Fact(region, version + " is withdrawn", isWithdrawn));
       }
     }

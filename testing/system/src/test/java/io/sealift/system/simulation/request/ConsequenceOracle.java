@@ -66,8 +66,7 @@ final class ConsequenceOracle {
     boolean listsLatest(ImageNameId name, int number) {
       String start = nameOf(name) + (number == 0 ? " has no latest" : ":" + number + " becomes");
       return listed.consequences().stream()
-          .anyMatch(
-              entry -> entry.kind().is(Kind.LATEST_CHANGES) && entry.text().startsWith(start));
+          .anyMatch(entry -> entry.kind() == Kind.LATEST_CHANGES && entry.text().startsWith(start));
     }
 
     boolean makesAvailable(Stream<Image> copies) {

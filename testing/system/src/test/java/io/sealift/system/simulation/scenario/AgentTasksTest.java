@@ -84,7 +84,7 @@ class AgentTasksTest extends CopyScenario {
     CopyJobId job = submit(request(source, west));
     cluster.run(Duration.ofMinutes(2));
 
-    assertThat(target(job).waitingReason().orElseThrow().code().text())
+    assertThat(target(job).waitingReason().orElseThrow().code().name())
         .isEqualTo("SOURCE_UNREACHABLE");
     cluster.network().closePorts(south.machine(), false);
     assertContent(awaitImage(job), disk);

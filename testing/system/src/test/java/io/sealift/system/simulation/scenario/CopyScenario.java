@@ -121,12 +121,12 @@ abstract class CopyScenario {
   /** Waits until the job has succeeded, and returns the image of its first target. */
   ImageId awaitImage(CopyJobId id) {
     JobJson job = awaitEnd(id);
-    assertThat(job.state().text()).as("%s", job).isEqualTo("SUCCEEDED");
+    assertThat(job.state().name()).as("%s", job).isEqualTo("SUCCEEDED");
     return job.targets().get(0).imageId().orElseThrow();
   }
 
   void awaitStatus(ImageId id, ImageStatus status) {
-    await("the image is " + status, () -> image(id).status().is(status));
+    await("the image is " + status, () -> image(id).status() == status);
   }
 
   void assertContent(ImageId id, byte[] disk) throws IOException {

@@ -72,37 +72,37 @@ class FailingDisksTest extends CopyScenario {
 
   private void assertOnlyTheSouthLacksSpace(CopyJobId id) {
     JobJson job = awaitEnd(id);
-    assertThat(job.state().text()).isEqualTo("PARTIALLY_SUCCEEDED");
+    assertThat(job.state().name()).isEqualTo("PARTIALLY_SUCCEEDED");
     assertThat(job.targets())
-        .extracting(target -> target.state().text())
+        .extracting(target -> target.state().name())
         .containsExactly("CREATE_FAILED", "AVAILABLE");
-    assertThat(target(id).failure().orElseThrow().code().text()).isEqualTo("NO_SPACE");
+    assertThat(target(id).failure().orElseThrow().code().name()).isEqualTo("NO_SPACE");
   }
 
   @Test
   void aCorruptBlockFailsItsCopiesByNameAndNobodyElses() throws Exception {
     byte[] other = randomDisk(4096);
     ImageId good = importImage(north, "good", other);
-    assertThat(verify(source).state().text()).isEqualTo("SUCCEEDED");
+    assertThat(verify(source).state().name()).isEqualTo("SUCCEEDED");
     north.disk().rot(segments(directory(source)).get(0));
 
     CopyJobId failing = submit(request(source, south, west));
     assertContent(copy(good, south), other);
 
-    assertThat(awaitEnd(failing).state().text()).isEqualTo("FAILED");
+    assertThat(awaitEnd(failing).state().name()).isEqualTo("FAILED");
     for (TargetJson target : job(failing).targets()) {
-      assertThat(target.failure().orElseThrow().code().text()).isEqualTo("SOURCE_CORRUPT");
+      assertThat(target.failure().orElseThrow().code().name()).isEqualTo("SOURCE_CORRUPT");
       assertThat(target.failure().orElseThrow().message()).contains("block 1 of segment 0");
-      assertThat(image(target.imageId().orElseThrow()).status().text()).isEqualTo("CREATE_FAILED");
+      assertThat(image(target.imageId().orElseThrow()).status().name()).isEqualTo("CREATE_FAILED");
     }
     assertThat(verify(source).failure().orElseThrow()).contains("segment 0", "block");
-    assertThat(verify(good).state().text()).isEqualTo("SUCCEEDED");
+    assertThat(verify(good).state().name()).isEqualTo("SUCCEEDED");
   }
 
   private OperationJson verify(ImageId image) {
     var operation =
         JobApi.GET_OPERATION.of(get(ImageApi.VERIFY_IMAGE.of(image.value())).operationId().value());
-    await("the check ends", () -> get(operation).state().text().matches("SUCCEEDED|FAILED"));
+    await("the check ends", () -> get(operation).state().name().matches("SUCCEEDED|FAILED"));
     return get(operation);
   }
 
@@ -120,7 +120,7 @@ class FailingDisksTest extends CopyScenario {
     south.start();
     await("the south is ready", south::isReady);
     verify(both.get(1));
-    assertThat(both).allMatch(id -> image(id).status().is(ImageStatus.DAMAGED));
+    assertThat(both).allMatch(id -> image(id).status() == ImageStatus.DAMAGED);
     north.start();
 
     await("both are replaced", () -> files.stream().allMatch(Files::notExists));
@@ -146,7 +146,7 @@ class FailingDisksTest extends CopyScenario {
         () ->
             target(job)
                 .waitingReason()
-                .filter(reason -> reason.code().is(FailureCode.STALLED))
+                .filter(reason -> reason.code() == FailureCode.STALLED)
                 .isPresent());
     assertContent(awaitImage(job), next);
     await("the older version is repaired", () -> Files.notExists(file));

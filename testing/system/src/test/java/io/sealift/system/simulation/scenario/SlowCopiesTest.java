@@ -42,7 +42,7 @@ class SlowCopiesTest extends CopyScenario {
     awaitImage(submit(request(limited, south).withMaxBytesPerSecond(Optional.of(1L << 30))));
     copy(importImage(north, "unlimited", randomDisk(4096)), south);
 
-    assertThat(slow).extracting(job -> target(job).state().text()).containsOnly("CREATING");
+    assertThat(slow).extracting(job -> target(job).state().name()).containsOnly("CREATING");
   }
 
   @Test
