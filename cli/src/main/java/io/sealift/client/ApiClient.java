@@ -52,6 +52,9 @@ import javax.net.ssl.SSLSocketFactory;
  * calls up to the client's timeout, and makes other calls only once. Thread-safe.
  */
 public final class ApiClient {
+  /** How long a command retries an unreachable coordinator once its job is running. */
+  public static final Duration JOB_TIMEOUT = Duration.ofMinutes(3);
+
   private static final Duration RESPONSE_TIMEOUT = Duration.ofMinutes(1);
 
   /** After this many attempts at a request, the user is told why the coordinator refuses it. */

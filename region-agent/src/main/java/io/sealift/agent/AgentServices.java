@@ -32,14 +32,14 @@ import io.sealift.agent.monitor.StoreMonitor;
 import io.sealift.agent.patch.PatchService;
 import io.sealift.agent.pull.InboundLinks;
 import io.sealift.agent.pull.SourceRegionClients;
-import io.sealift.agent.server.BlockPortContent;
 import io.sealift.agent.server.BlockingFutures;
-import io.sealift.agent.server.ControlServer;
 import io.sealift.agent.server.DownloadHandler;
 import io.sealift.agent.server.HostApiHandler;
 import io.sealift.agent.server.TransferSetupHandler;
 import io.sealift.agent.server.UploadHandler;
 import io.sealift.agent.server.UserTransferDispatcher;
+import io.sealift.agent.server.block.BlockPortContent;
+import io.sealift.agent.server.control.ControlServer;
 import io.sealift.agent.snapshot.CommittedSnapshots;
 import io.sealift.agent.snapshot.DeltaBaseProvider;
 import io.sealift.agent.snapshot.SiteCaches;
@@ -72,7 +72,7 @@ import io.sealift.protocol.message.SourceSnapshot;
 import io.sealift.protocol.message.StoreStatus;
 import io.sealift.protocol.message.TunnelAccess;
 import io.sealift.protocol.ticket.TicketVerifier;
-import io.sealift.protocol.view.ViewMessage;
+import io.sealift.protocol.view.SiteMessage;
 import io.sealift.runtime.schedule.RoleRuntime;
 import io.sealift.runtime.telemetry.RoleMetricsRegistry;
 import io.sealift.security.tls.TlsCertificate;
@@ -393,8 +393,8 @@ final class AgentServices implements AutoCloseable {
   }
 
   /** Dials back if a coordinator calls this run of the agent. Ignores other messages. */
-  void dialBack(ViewMessage message) {
-    if (message instanceof ViewMessage.TunnelWanted call
+  void dialBack(SiteMessage message) {
+    if (message instanceof SiteMessage.TunnelWanted call
         && call.certificateSha256().equals(certificate.sha256())) {
       network.dialBack().accept(call, endpoints.listener(call.blockPort()));
     }

@@ -35,7 +35,7 @@ import io.sealift.protocol.message.KeyProtection;
 import io.sealift.protocol.message.SnapshotVerificationRange;
 import io.sealift.protocol.message.UntrustedText;
 import io.sealift.protocol.ticket.CoordinatorTimeEstimator;
-import io.sealift.protocol.view.ViewMessage;
+import io.sealift.protocol.view.SiteMessage;
 import io.sealift.runtime.schedule.Backoff;
 import io.sealift.runtime.schedule.RetryLoop;
 import io.sealift.runtime.schedule.RoleRuntime;
@@ -86,7 +86,7 @@ final class ClusterSession {
   private Runnable stopMonitor = () -> {};
   private boolean hasLeft;
   private volatile boolean hasReachedKafka;
-  volatile Consumer<ViewMessage> observer = message -> {};
+  volatile Consumer<SiteMessage> observer = message -> {};
 
   /** The agent's components that work without Kafka. {@link RegionAgent} closes them. */
   record LocalServices(
@@ -199,7 +199,7 @@ final class ClusterSession {
     }
     local.keyDirectives().setIgnoreDirectives(true);
     // Read the directives first: they cancel tasks, and have the keys that verify tickets.
-    Consumer<ViewMessage> peerListener = readDirectivesAndAddresses()::onViewMessage;
+    Consumer<SiteMessage> peerListener = readDirectivesAndAddresses()::onSiteMessage;
     hasReachedKafka = true;
     refreshAddress();
     addressWorker.repeat(
@@ -217,7 +217,7 @@ final class ClusterSession {
     // Read views first: a clone with a duplicate agent id blocks in awaitId, but needs revocations.
     subscribeAndCatchUp(
         settings.kafka().topics().views(region),
-        local.siteViews().listener(peerListener.andThen(this::onViewMessage)));
+        local.siteViews().listener(peerListener.andThen(this::onSiteMessage)));
     membership.awaitId(
         runtime, services.endpoints()::localControl, reporter::claim, status::reportWaiting);
     awaitRingDirective();
@@ -260,15 +260,15 @@ final class ClusterSession {
     return !membership.isClone() && !membership.isRemoved();
   }
 
-  private void onViewMessage(ViewMessage message) {
-    services.runner().dependencies().fence().onViewMessage(message);
+  private void onSiteMessage(SiteMessage message) {
+    services.runner().dependencies().fence().onSiteMessage(message);
     backups.onMessage(message);
     probes.onMessage(message);
     observer.andThen(services::dialBack).accept(message);
-    if (message instanceof ViewMessage.ClaimAnswered response) {
+    if (message instanceof SiteMessage.ClaimAnswered response) {
       membership.onClaimResponse(response);
-    } else if (message instanceof ViewMessage.RollCall
-        || message instanceof ViewMessage.PositionReached) {
+    } else if (message instanceof SiteMessage.RollCall
+        || message instanceof SiteMessage.PositionReached) {
       reporter.idleState().wake();
     }
   }

@@ -1,6 +1,5 @@
 package io.sealift.cli.argument;
 
-import io.sealift.client.report.CommandFailure;
 import io.sealift.client.transfer.AgentTransferPermit;
 import io.sealift.protocol.message.TransferMode;
 import java.util.Optional;
@@ -22,7 +21,7 @@ public final class TransferModeOption {
 
   /** Returns the API's name of the chosen transfer mode, or empty if the option is absent. */
   public Optional<String> apiName() {
-    return Optional.ofNullable(transfer).map(TransferMode::lowerCaseName);
+    return chosen().map(TransferMode::lowerCaseName);
   }
 
   /**
@@ -34,19 +33,7 @@ public final class TransferModeOption {
     return transfer == null ? AgentTransferPermit.parseTransferMode(defaultModeName) : transfer;
   }
 
-  /**
-   * Returns the transfer mode for an export, and checks that the cluster's setting allows it. For
-   * exports, only the client can enforce that setting.
-   *
-   * @param setting the name of the transfer mode that is configured for the cluster
-   * @throws CommandFailure with {@code REFUSED} if the setting forbids the chosen mode
-   */
-  public TransferMode requireAllowedBy(String setting) throws CommandFailure {
-    Optional<String> refusal =
-        orDefault(setting).refusalUnder(AgentTransferPermit.parseTransferMode(setting));
-    if (refusal.isPresent()) {
-      throw CommandFailure.refused("--transfer: " + refusal.get());
-    }
-    return orDefault(setting);
+  public Optional<TransferMode> chosen() {
+    return Optional.ofNullable(transfer);
   }
 }

@@ -40,9 +40,6 @@ import java.util.function.Predicate;
  * progress.
  */
 public final class JobWatcher {
-  /** How long a command retries an unreachable coordinator once its job is running. */
-  public static final Duration TIMEOUT = Duration.ofMinutes(3);
-
   /** How long a command retries an unreachable coordinator before its job has started. */
   public static final Duration START_TIMEOUT = Duration.ofSeconds(30);
 
@@ -66,7 +63,7 @@ public final class JobWatcher {
       ApiClient client, String jobId, WaitReasonTracker waitReasons, CommandHintFormatter hints) {
     this.hints = hints;
     this.waitReasons = waitReasons;
-    this.client = client.withTimeout(TIMEOUT);
+    this.client = client.withTimeout(ApiClient.JOB_TIMEOUT);
     this.jobId = jobId;
   }
 

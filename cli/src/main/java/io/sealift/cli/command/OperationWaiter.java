@@ -80,7 +80,7 @@ public record OperationWaiter(ClientCommand command, ApiClient client) {
         "the operation is not cancelled: it continues; see: "
             + command.hints().command("operation list"));
     return client
-        .withTimeout(JobWatcher.TIMEOUT)
+        .withTimeout(ApiClient.JOB_TIMEOUT)
         .call(JobApi.GET_OPERATION.of(accepted.operationId()));
   }
 

@@ -1,5 +1,6 @@
 package io.sealift.cli.command;
 
+import io.sealift.client.failure.FailureClassifier;
 import io.sealift.client.report.UserMessages;
 import io.sealift.client.site.KnownSitesCache;
 import io.sealift.model.RegionId;
@@ -135,7 +136,7 @@ public record SiteSyncWaiter(KnownSitesCache sitesCache, UserMessages messages) 
     } catch (IOException e) {
       messages.warn(
           "the change is made, but it is unknown whether all sites have applied it (%s); see 'status'"
-              .formatted(CommandErrorHandler.message(e)));
+              .formatted(FailureClassifier.message(e)));
       return Optional.empty();
     }
   }

@@ -15,11 +15,13 @@ import io.sealift.runtime.privilege.RootPathChecks;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * The settings of one {@code image follow} subscription: which image a host tracks in which region,
@@ -217,5 +219,38 @@ public record ImageFollowConfig(
 
   boolean owns(TemplateOwnershipTag tag) {
     return tag.image().equals(image) && tag.name().equals(name);
+  }
+
+  /**
+   * Returns the arguments for a suggested {@code image follow} command: those that select this
+   * configuration, followed by {@code option}, such as {@code --stop}.
+   */
+  public Object[] identifyingArgumentsWith(String option) {
+    return Stream.concat(identifyingArguments().stream(), Stream.of(option)).toArray();
+  }
+
+  /**
+   * Returns the {@code image follow} arguments that identify this entry: image, region, template
+   * name and destination.
+   */
+  public List<String> identifyingArguments() {
+    return arguments().subList(0, pattern().isPresent() ? 3 : 4);
+  }
+
+  /** Returns the {@code image follow} arguments that reproduce all settings of this entry. */
+  public List<String> arguments() {
+    List<String> arguments = new ArrayList<>(List.of(image(), "--region=" + region()));
+    if (pattern().isEmpty()) {
+      arguments.add("--as=" + name());
+    }
+    arguments.addAll(
+        kind().equals(RUN)
+            ? List.of("--run=" + place())
+            : List.of("--into=" + destination(), "--keep=" + keep()));
+    bus().ifPresent(diskBus -> arguments.add("--bus=" + diskBus.word()));
+    reserveBytes().ifPresent(bytes -> arguments.add("--disk-reserve=" + bytes));
+    trust().ifPresent(file -> arguments.add("--trust=" + file));
+    settings().forEach((key, value) -> arguments.add("--set=%s=%s".formatted(key, value)));
+    return arguments;
   }
 }

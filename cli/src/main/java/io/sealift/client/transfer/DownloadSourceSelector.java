@@ -1,13 +1,17 @@
 package io.sealift.client.transfer;
 
+import io.sealift.client.ApiClient;
 import io.sealift.client.NoCoordinatorException;
 import io.sealift.client.RestFailure;
+import io.sealift.client.report.CommandFailure;
+import io.sealift.client.report.UserMessages;
 import io.sealift.client.site.SiteRequestRouter;
 import io.sealift.client.trust.DigestCheck;
 import io.sealift.model.ImageId;
 import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotId;
 import io.sealift.protocol.api.ImageJson;
+import io.sealift.protocol.api.ImageStatus;
 import io.sealift.protocol.api.Refusal;
 import io.sealift.protocol.api.RefusalReason;
 import io.sealift.protocol.api.Remedy;
@@ -73,6 +77,49 @@ public final class DownloadSourceSelector implements AgentTransferPermit.Source 
     this.region = image.region();
     this.headOfficeCall = headOfficeCall;
     this.warnings = warnings;
+  }
+
+  /**
+   * Asks where an image can be downloaded, and returns the settings for the downloads of its disks.
+   *
+   * @param transfer the mode that the user has chosen
+   * @throws CommandFailure with {@code REFUSED} if the cluster's setting forbids that mode, which
+   *     for a download only the client can enforce
+   */
+  public static DiskDownload.DownloadSettings downloadSettings(
+      SiteRequestRouter sites,
+      ImageJson resolvedImage,
+      int connectionCount,
+      Optional<TransferMode> transfer,
+      UserMessages messages)
+      throws IOException, InterruptedException, CommandFailure {
+    DownloadSourceSelector sourceSelector =
+        new DownloadSourceSelector(
+            sites,
+            resolvedImage,
+            () -> sites.client().call(TransferApi.DOWNLOAD_IMAGE.of(resolvedImage.imageId())),
+            messages::warn);
+    if (resolvedImage.status() != ImageStatus.AVAILABLE) {
+      sourceSelector.preferHeadOffice();
+    }
+    DownloadJson response = sourceSelector.fetchOffer();
+    if (!response.region().equals(resolvedImage.region())) {
+      messages.accept(
+          "reading from region %s, because region %s had wrong data"
+              .formatted(response.region(), resolvedImage.region()));
+    }
+    TransferMode setting = AgentTransferPermit.parseTransferMode(response.transfer());
+    TransferMode mode = transfer.orElse(setting);
+    Optional<String> refusal = mode.refusalUnder(setting);
+    if (refusal.isPresent()) {
+      throw CommandFailure.refused("--transfer: " + refusal.get());
+    }
+    return new DiskDownload.DownloadSettings(
+        sourceSelector.toPermit(response),
+        sourceSelector,
+        connectionCount,
+        ApiClient.JOB_TIMEOUT,
+        mode);
   }
 
   /**

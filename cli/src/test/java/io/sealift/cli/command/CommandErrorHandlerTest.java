@@ -3,6 +3,7 @@ package io.sealift.cli.command;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.sealift.client.failure.FailureClassifier;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,7 +19,7 @@ class CommandErrorHandlerTest {
         .isInstanceOfSatisfying(
             IOException.class,
             problem ->
-                assertThat(CommandErrorHandler.message(problem))
+                assertThat(FailureClassifier.message(problem))
                     .isEqualTo(file + ": a file with this name exists"));
   }
 }

@@ -5,7 +5,7 @@ import io.sealift.net.dial.LoopbackSockets;
 import io.sealift.net.dial.PortKind;
 import io.sealift.net.server.FairShareLimiter;
 import io.sealift.protocol.message.Endpoint;
-import io.sealift.protocol.view.ViewMessage;
+import io.sealift.protocol.view.SiteMessage;
 import io.sealift.runtime.schedule.SystemRuntime;
 import java.io.IOException;
 import java.nio.channels.SocketChannel;
@@ -33,13 +33,13 @@ public final class DialBack {
    *
    * @param listener the address at which the agent has bound the wanted port
    */
-  public void handle(ViewMessage.TunnelWanted request, Endpoint listener) {
+  public void handle(SiteMessage.TunnelWanted request, Endpoint listener) {
     if (tunnelLimiter.tryAcquire(request.caller())) {
       SystemRuntime.INSTANCE.start("tunnel", () -> relay(request, listener));
     }
   }
 
-  private void relay(ViewMessage.TunnelWanted request, Endpoint listener) {
+  private void relay(SiteMessage.TunnelWanted request, Endpoint listener) {
     String sourceAddress =
         LoopbackSockets.addressOf(LoopbackSockets.CallerKind.SITE, request.caller().value());
     try (SocketChannel local = LoopbackSockets.connect(listener, sourceAddress)) {

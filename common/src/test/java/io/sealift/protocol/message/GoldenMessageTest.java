@@ -9,7 +9,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.model.AgentId;
 import io.sealift.model.RegionId;
-import io.sealift.protocol.view.ViewMessage;
+import io.sealift.protocol.view.SiteMessage;
 import io.sealift.runtime.json.StrictJson;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -84,24 +84,24 @@ class GoldenMessageTest {
             of(ReportMessage.class, TestMessages.progress()),
             of(DirectiveMessage.class, TestMessages.control()),
             of(AgentMessage.class, TestMessages.agents()),
-            of(ViewMessage.class, TestMessages.views()),
+            of(SiteMessage.class, TestMessages.views()),
             of(AgentMessage.class, TestBackupMessages.agents()),
-            of(ViewMessage.class, TestBackupMessages.views()),
+            of(SiteMessage.class, TestBackupMessages.views()),
             of(AgentMessage.class, List.of(diagnosis())),
-            of(ViewMessage.class, List.of(new ViewMessage.DiagnosisWanted(7))),
-            of(ViewMessage.class, peers()),
+            of(SiteMessage.class, List.of(new SiteMessage.DiagnosisWanted(7))),
+            of(SiteMessage.class, peers()),
             of(CopyRequest.class, TestMessages.requests()),
             of(JobEventMessage.class, TestMessages.events()))
         .flatMap(stream -> stream)
         .map(golden -> Arguments.argumentSet(golden.name(), golden));
   }
 
-  private static List<ViewMessage> peers() {
+  private static List<SiteMessage> peers() {
     var agent = (AgentMessage.AgentRegistered) TestMessages.agents().get(0);
     List<RegionId> regions = List.of(agent.region());
     return List.of(
-        new ViewMessage.PeerList(regions, regions, regions),
-        new ViewMessage.PeerAddresses(
+        new SiteMessage.PeerList(regions, regions, regions),
+        new SiteMessage.PeerAddresses(
             agent.region(), List.of(new DirectiveMessage.AgentAddress(agent, false))));
   }
 
@@ -174,7 +174,7 @@ class GoldenMessageTest {
                 ReportMessage.class,
                 DirectiveMessage.class,
                 AgentMessage.class,
-                ViewMessage.class)
+                SiteMessage.class)
             .flatMap(StrictJson::subtypesOf)
             .map(type -> StrictJson.nameOf(type) + ".v1.json")
             .toList();

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.model.FailureCode;
-import io.sealift.protocol.view.ViewMessage;
+import io.sealift.protocol.view.SiteMessage;
 import io.sealift.runtime.json.StrictJson;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -37,7 +37,7 @@ class NeighbouringReleaseTest {
             ReportMessage.class,
             DirectiveMessage.class,
             AgentMessage.class,
-            ViewMessage.class)
+            SiteMessage.class)
         .map(family ->
             Arguments.of(family, StrictJson.subtypesOf(family).map(StrictJson::nameOf).toList()));
   }
@@ -140,7 +140,7 @@ class NeighbouringReleaseTest {
         String next =
             known.substring(0, constant.start()) + "\"NEXT\"" + known.substring(constant.end());
         // No constant may take a site offline, or stop its hosts.
-        boolean mustRead = family == AgentMessage.class || family == ViewMessage.class;
+        boolean mustRead = family == AgentMessage.class || family == SiteMessage.class;
         assertThat(needs(family, StrictJson.mapper().readTree(next)))
             .as(next)
             .matches(mustRead ? "" : "|needs a newer.*");

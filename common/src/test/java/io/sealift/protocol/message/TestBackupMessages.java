@@ -2,7 +2,7 @@ package io.sealift.protocol.message;
 
 import io.sealift.model.AgentId;
 import io.sealift.model.RegionId;
-import io.sealift.protocol.view.ViewMessage;
+import io.sealift.protocol.view.SiteMessage;
 import io.sealift.security.recovery.RecoveryKey;
 import io.sealift.security.recovery.RecoveryKeys;
 import java.time.Instant;
@@ -32,10 +32,10 @@ final class TestBackupMessages {
         new AgentMessage.KeyRingSaved(agent, south, "U0xCSw=="));
   }
 
-  static List<ViewMessage> views() {
+  static List<SiteMessage> views() {
     RecoveryKey key = RecoveryKey.findIn("slr1-" + "0".repeat(64) + "6668").orElseThrow();
     return List.of(
-        new ViewMessage.BackupWanted(RecoveryKeys.of(key)),
-        new ViewMessage.BackupPiece("e".repeat(32), 9, 4, "U0xCSw=="));
+        new SiteMessage.BackupWanted(RecoveryKeys.of(key)),
+        new SiteMessage.BackupPiece("e".repeat(32), 9, 4, "U0xCSw=="));
   }
 }

@@ -22,6 +22,7 @@ import io.sealift.model.release.ReleaseNumber;
 import io.sealift.protocol.api.KeyJson;
 import io.sealift.protocol.view.HostAccessKey;
 import io.sealift.protocol.view.SignedImage;
+import io.sealift.protocol.view.SiteMessage;
 import io.sealift.protocol.view.ViewMessage;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -290,7 +291,7 @@ final class TestMessages {
         new AgentMessage.StoreOffered(AGENT, SOUTH, Optional.of(STORE), NOON));
   }
 
-  static List<ViewMessage> views() {
+  static List<SiteMessage> views() {
     AccountId acme = new AccountId("acme");
     return List.of(
         new ViewMessage.ViewPage(
@@ -318,13 +319,13 @@ final class TestMessages {
             List.of(
                 new ViewMessage.ImageWithReaders(
                     List.of(acme), new SignedImage("{}", "c2lnbmVk")))),
-        new ViewMessage.RollCall(NOON),
-        new ViewMessage.PositionReached(
+        new SiteMessage.RollCall(NOON),
+        new SiteMessage.PositionReached(
             new SignedJournalPosition(new JournalPosition(2, "third", 43), "c2lnbmVk"),
             List.of(new JournalHistory.Term("second", 42)),
             List.of(new SignedRevocations("{}", "c2lnbmVk"))),
-        new ViewMessage.TunnelWanted("ab".repeat(32), true, new RegionId("north"), "call"),
-        new ViewMessage.ClaimAnswered(AGENT, "boot-2", Optional.of(new Endpoint("10.0.0.7", 7102))),
+        new SiteMessage.TunnelWanted("ab".repeat(32), true, new RegionId("north"), "call"),
+        new SiteMessage.ClaimAnswered(AGENT, "boot-2", Optional.of(new Endpoint("10.0.0.7", 7102))),
         new ViewMessage.ViewHead(
             new SignedJournalPosition(new JournalPosition(1, "second", 42), "c2lnbmVk"),
             List.of(new JournalHistory.Term("first", 40)),

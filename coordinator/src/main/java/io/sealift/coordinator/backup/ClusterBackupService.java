@@ -15,7 +15,7 @@ import io.sealift.protocol.api.BackupApi.MachineBackupJson;
 import io.sealift.protocol.api.RefusedException;
 import io.sealift.protocol.message.AgentMessage;
 import io.sealift.protocol.message.AgentMessage.BackupsChecked;
-import io.sealift.protocol.view.ViewMessage;
+import io.sealift.protocol.view.SiteMessage;
 import io.sealift.runtime.file.AtomicFile;
 import io.sealift.runtime.file.Directories;
 import io.sealift.runtime.schedule.RoleRuntime;
@@ -78,7 +78,7 @@ public final class ClusterBackupService implements AutoCloseable {
   public record SiteChannel(
       BooleanSupplier owner,
       Predicate<RegionId> online,
-      BiConsumer<RegionId, ViewMessage> sender) {}
+      BiConsumer<RegionId, SiteMessage> sender) {}
 
   private final CoordinatorDataDirectory dataDirectory;
   private final SecretRecoveryKeyFile secretKeyFile;

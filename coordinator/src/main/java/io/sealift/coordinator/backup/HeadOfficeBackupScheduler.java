@@ -12,7 +12,7 @@ import io.sealift.operations.backup.BackupDirectory;
 import io.sealift.operations.backup.BackupDirectory.StoredBackup;
 import io.sealift.operations.backup.SealedBackup;
 import io.sealift.protocol.message.AgentMessage;
-import io.sealift.protocol.view.ViewMessage;
+import io.sealift.protocol.view.SiteMessage;
 import io.sealift.runtime.file.Directories;
 import io.sealift.runtime.file.StateFile;
 import io.sealift.security.recovery.PublicRecoveryKey;
@@ -103,7 +103,7 @@ final class HeadOfficeBackupScheduler {
    */
   Optional<String> oversizeCause(List<StoredBackup> stored) {
     if (stored.isEmpty()
-        || stored.get(0).backup().size() <= ViewMessage.BackupPiece.MAX_BACKUP_BYTES) {
+        || stored.get(0).backup().size() <= SiteMessage.BackupPiece.MAX_BACKUP_BYTES) {
       return Optional.empty();
     }
     if (!stored.get(0).backup().id().equals(analyzedBackupId)) {

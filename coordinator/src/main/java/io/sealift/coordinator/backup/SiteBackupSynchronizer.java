@@ -11,7 +11,7 @@ import io.sealift.operations.backup.SealedBackup;
 import io.sealift.protocol.message.AgentMessage;
 import io.sealift.protocol.message.AgentMessage.BackupsChecked;
 import io.sealift.protocol.message.AgentMessage.KeyRingSaved;
-import io.sealift.protocol.view.ViewMessage;
+import io.sealift.protocol.view.SiteMessage;
 import io.sealift.runtime.file.Directories;
 import io.sealift.runtime.file.StateFile;
 import io.sealift.security.recovery.PublicRecoveryKey;
@@ -170,7 +170,7 @@ final class SiteBackupSynchronizer {
    * Returns a request for a backup of the key ring if one is due, or if an administrator wants one
    * now.
    */
-  Optional<ViewMessage> requestIfDue(
+  Optional<SiteMessage> requestIfDue(
       RegionBackupStatus status, RecoveryKeys keys, boolean isForced, BackupClockReadings clock) {
     Optional<String> state = status.report().flatMap(BackupsChecked::keyRing);
     if (!status.isOnline()
@@ -194,7 +194,7 @@ final class SiteBackupSynchronizer {
     } else if (requestTimer.isDue(List.of(state, keys), clock.monotonic()) || isForced) {
 
       requestedForKey = Optional.of(keys.current());
-      return Optional.of(new ViewMessage.BackupWanted(keys));
+      return Optional.of(new SiteMessage.BackupWanted(keys));
     }
     return Optional.empty();
   }
@@ -204,7 +204,7 @@ final class SiteBackupSynchronizer {
    *
    * @param isSafe whether the ring of the site's last report is safe without the site's password
    */
-  Optional<ViewMessage> receiptIfDue(
+  Optional<SiteMessage> receiptIfDue(
       RegionBackupStatus status,
       RecoveryKeys keys,
       BooleanSupplier isSafe,
@@ -219,7 +219,7 @@ final class SiteBackupSynchronizer {
       return Optional.empty();
     }
     return receiptTimer.isDue(ring, clock.monotonic())
-        ? Optional.of(new ViewMessage.BackupWanted(keys, ring))
+        ? Optional.of(new SiteMessage.BackupWanted(keys, ring))
         : Optional.empty();
   }
 
@@ -234,7 +234,7 @@ final class SiteBackupSynchronizer {
    * @param headOfficeBackups the head office's backups that are encrypted to the current recovery
    *     key, the newest first; empty if it is not this site's turn
    */
-  Optional<ViewMessage> nextPiece(
+  Optional<SiteMessage> nextPiece(
       RegionBackupStatus status, List<StoredBackup> headOfficeBackups, BackupClockReadings clock)
       throws IOException {
     if (headOfficeBackups.isEmpty()) {
@@ -256,12 +256,12 @@ final class SiteBackupSynchronizer {
         siteReport.receiving().equals(Optional.of(backup.id())) ? siteReport.receivedBytes() : 0;
     long length = Math.min(PIECE_BYTES, backup.size() - offset);
     if (length > 0
-        && backup.size() <= ViewMessage.BackupPiece.MAX_BACKUP_BYTES
+        && backup.size() <= SiteMessage.BackupPiece.MAX_BACKUP_BYTES
         && pieceTimer.isDue(List.of(backup.id(), offset), clock.monotonic())
         && bucket.tryAcquire(region.region().value(), length, clock.monotonic().toEpochMilli())) {
       String data = Base64.getEncoder().encodeToString(backup.readRange(offset, PIECE_BYTES));
       return Optional.of(
-          new ViewMessage.BackupPiece(backup.id(), (int) backup.size(), offset, data));
+          new SiteMessage.BackupPiece(backup.id(), (int) backup.size(), offset, data));
     }
     return Optional.empty();
   }

@@ -15,7 +15,7 @@ import io.sealift.protocol.message.KeyProtection;
 import io.sealift.protocol.message.MessageFormatException;
 import io.sealift.protocol.message.StoreStatus;
 import io.sealift.protocol.ticket.TicketVerifier;
-import io.sealift.protocol.view.ViewMessage;
+import io.sealift.protocol.view.SiteMessage;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -175,7 +175,7 @@ final class AgentAddressPublisher implements RecordHandler {
         .forEach(link -> publisher.resendSoon(link, now));
     for (RegionId region : readers) {
       var peerList =
-          new ViewMessage.PeerList(
+          new SiteMessage.PeerList(
               List.copyOf(plan.probed().getOrDefault(region, Set.of())),
               List.copyOf(plan.recentSources().getOrDefault(region, Set.of())),
               peers.getOrDefault(region, Set.of()).stream()

@@ -3,7 +3,7 @@ package io.sealift.coordinator.engine;
 import io.sealift.model.RegionId;
 import io.sealift.net.kafka.Topics;
 import io.sealift.protocol.message.DirectiveMessage.AgentAddress;
-import io.sealift.protocol.view.ViewMessage;
+import io.sealift.protocol.view.SiteMessage;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -29,7 +29,7 @@ final class PeerPublisher {
   /** The interval while a copy fails, because one of its two sites may lack the other's address. */
   private static final Duration RESEND_INTERVAL_AFTER_FAILURE = Duration.ofMinutes(1);
 
-  private record Sent(Instant since, Map<String, ViewMessage> byKey) {
+  private record Sent(Instant since, Map<String, SiteMessage> byKey) {
     /** Also true if the clock was set back by that much. */
     boolean isOlderThan(Duration age, Instant now) {
       return Duration.between(since, now).abs().compareTo(age) >= 0;
@@ -37,10 +37,10 @@ final class PeerPublisher {
   }
 
   private final Map<RegionId, Sent> sent = new ConcurrentHashMap<>();
-  private final BiPredicate<RegionId, ViewMessage> sender;
+  private final BiPredicate<RegionId, SiteMessage> sender;
 
   /** The sender writes to the topic of a region's view, and returns false if that has failed. */
-  PeerPublisher(BiPredicate<RegionId, ViewMessage> sender) {
+  PeerPublisher(BiPredicate<RegionId, SiteMessage> sender) {
     this.sender = sender;
   }
 
@@ -70,19 +70,19 @@ final class PeerPublisher {
    */
   void publish(
       RegionId region,
-      ViewMessage.PeerList peerList,
+      SiteMessage.PeerList peerList,
       Map<RegionId, List<AgentAddress>> addresses,
       Instant now) {
-    List<ViewMessage> messages = new ArrayList<>();
+    List<SiteMessage> messages = new ArrayList<>();
     for (RegionId peer : peerList.addressed()) {
       Optional.ofNullable(addresses.get(peer))
-          .ifPresent(agents -> messages.add(new ViewMessage.PeerAddresses(peer, agents)));
+          .ifPresent(agents -> messages.add(new SiteMessage.PeerAddresses(peer, agents)));
     }
     // The list comes last, because it would make the outdated addresses of a former peer valid.
     messages.add(peerList);
-    Map<String, ViewMessage> sentByKey =
+    Map<String, SiteMessage> sentByKey =
         sent.computeIfAbsent(region, any -> new Sent(now, new HashMap<>())).byKey();
-    for (ViewMessage message : messages) {
+    for (SiteMessage message : messages) {
       if (!message.equals(sentByKey.get(message.key()))) {
         if (!sender.test(region, message)) {
           return;

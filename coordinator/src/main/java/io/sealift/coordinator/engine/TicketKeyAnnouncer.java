@@ -13,7 +13,7 @@ import io.sealift.protocol.message.DirectiveMessage;
 import io.sealift.protocol.message.DirectiveMessage.TicketKey;
 import io.sealift.protocol.message.JsonMessageCodec;
 import io.sealift.protocol.ticket.TicketSigner;
-import io.sealift.protocol.view.ViewMessage;
+import io.sealift.protocol.view.SiteMessage;
 import io.sealift.runtime.schedule.RoleRuntime;
 import io.sealift.runtime.schedule.Worker;
 import java.io.IOException;
@@ -192,7 +192,7 @@ public final class TicketKeyAnnouncer implements AutoCloseable {
       LiveAgents agents,
       ClusterStateReplica replica,
       BooleanSupplier ownsEngine,
-      BiPredicate<RegionId, ViewMessage> siteSender) {
+      BiPredicate<RegionId, SiteMessage> siteSender) {
     PeerPublisher publisher = new PeerPublisher(siteSender);
     onRecreated = topic -> publisher.onTopicRecreated(topics, topic);
     Supplier<PeerPlan> plan =

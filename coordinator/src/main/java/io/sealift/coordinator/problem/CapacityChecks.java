@@ -7,7 +7,7 @@ import io.sealift.coordinator.state.cluster.ImageVersions;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.api.RegionJson;
 import io.sealift.protocol.api.Remedy;
-import io.sealift.protocol.view.ViewMessage;
+import io.sealift.protocol.view.SiteMessage;
 import io.sealift.runtime.config.ByteSize;
 import java.time.Duration;
 import java.time.Instant;
@@ -92,7 +92,7 @@ final class CapacityChecks {
         rules.values().stream()
             .filter(rule -> rule.growth().versions() > BASELINE_VERSIONS)
             .max(Comparator.comparingLong(GrowingRule::images));
-    long limit = ViewMessage.BackupPiece.MAX_BACKUP_BYTES;
+    long limit = SiteMessage.BackupPiece.MAX_BACKUP_BYTES;
     if (backupBytes > limit / 2) {
       String detail =
           "It has %s, and remote sites take at most %s. Keep fewer images, or set coordinator.backup-directory to another drive."

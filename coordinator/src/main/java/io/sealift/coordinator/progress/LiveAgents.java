@@ -12,7 +12,7 @@ import io.sealift.protocol.message.AgentMessage.IdClaimed;
 import io.sealift.protocol.message.AgentRegistry;
 import io.sealift.protocol.message.Endpoint;
 import io.sealift.protocol.message.TunnelAccess;
-import io.sealift.protocol.view.ViewMessage.ClaimAnswered;
+import io.sealift.protocol.view.SiteMessage.ClaimAnswered;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;

@@ -10,7 +10,7 @@ import io.sealift.protocol.message.AgentMessage;
 import io.sealift.protocol.message.AgentMessage.SiteDiagnosed;
 import io.sealift.protocol.message.OfflinePeriod;
 import io.sealift.protocol.message.UntrustedText;
-import io.sealift.protocol.view.ViewMessage;
+import io.sealift.protocol.view.SiteMessage;
 import io.sealift.runtime.file.Directories;
 import io.sealift.runtime.file.StateFile;
 import io.sealift.runtime.schedule.Scheduler;
@@ -85,12 +85,12 @@ public final class SiteDiagnosisStore {
    * Sends each pending request for a diagnosis to its site. No retry is needed, because Kafka keeps
    * the request for an offline site.
    */
-  public void sendRequests(BiConsumer<RegionId, ViewMessage> sender) {
+  public void sendRequests(BiConsumer<RegionId, SiteMessage> sender) {
     for (RegionId region : List.copyOf(unsent)) {
       unsent.remove(region);
       sender.accept(
           region,
-          new ViewMessage.DiagnosisWanted(
+          new SiteMessage.DiagnosisWanted(
               requests.getOrDefault(region, Instant.EPOCH).toEpochMilli()));
     }
   }

@@ -13,7 +13,7 @@ import io.sealift.net.kafka.TopicWriter;
 import io.sealift.net.kafka.Topics;
 import io.sealift.protocol.message.AgentMessage;
 import io.sealift.protocol.message.JsonMessageCodec;
-import io.sealift.protocol.view.ViewMessage;
+import io.sealift.protocol.view.SiteMessage;
 import io.sealift.runtime.schedule.RoleRuntime;
 import io.sealift.runtime.schedule.Worker;
 import java.time.Duration;
@@ -52,7 +52,7 @@ public final class KafkaSiteMessenger implements ViewPublisher.StateSource, Auto
   private static final Duration MAX_PAUSE = Duration.ofSeconds(2);
 
   private final Topics topics;
-  private final JsonMessageCodec<ViewMessage> codec = JsonMessageCodec.of(ViewMessage.class);
+  private final JsonMessageCodec<SiteMessage> codec = JsonMessageCodec.of(SiteMessage.class);
   private final Worker viewWorker;
   private final Worker rollCallWorker;
   private final TopicWriter producer;
@@ -85,7 +85,7 @@ public final class KafkaSiteMessenger implements ViewPublisher.StateSource, Auto
         ROLL_CALL_INTERVAL,
         () ->
             read(state -> agents.dueRollCalls(state, runtime.instant()))
-                .forEach(region -> send(region, new ViewMessage.RollCall(runtime.instant()))));
+                .forEach(region -> send(region, new SiteMessage.RollCall(runtime.instant()))));
     rollCallWorker.repeat(
         ROLL_CALL_INTERVAL, ROLL_CALL_INTERVAL, () -> agents.diagnoses().sendRequests(this::send));
     ViewPublisher publisher = new ViewPublisher(this, policy, sealer, this::send, agents.views());
@@ -140,7 +140,7 @@ public final class KafkaSiteMessenger implements ViewPublisher.StateSource, Auto
   /**
    * Writes to the topic of the region's view without waiting. Returns false if that fails at once.
    */
-  public boolean send(RegionId region, ViewMessage message) {
+  public boolean send(RegionId region, SiteMessage message) {
     BiConsumer<RecordMetadata, @Nullable Throwable> logFailure =
         (metadata, error) -> {
           if (error != null) {

@@ -9,7 +9,7 @@ import io.sealift.protocol.message.JournalHistory;
 import io.sealift.protocol.message.JournalPosition;
 import io.sealift.protocol.message.SignedJournalPosition;
 import io.sealift.protocol.message.SignedRevocations;
-import io.sealift.protocol.view.ViewMessage;
+import io.sealift.protocol.view.SiteMessage;
 import io.sealift.security.signature.TextSigner;
 import java.time.Duration;
 import java.time.Instant;
@@ -72,7 +72,7 @@ final class PositionAnnouncer {
                 .toList();
         var _ =
             sender.send(
-                region, new ViewMessage.PositionReached(signed, history.earlier(), revocations));
+                region, new SiteMessage.PositionReached(signed, history.earlier(), revocations));
       }
     }
   }

@@ -11,6 +11,7 @@ import io.sealift.model.RegionId;
 import io.sealift.protocol.message.JournalHistory;
 import io.sealift.protocol.message.JournalPosition;
 import io.sealift.protocol.message.SignedJournalPosition;
+import io.sealift.protocol.view.SiteMessage;
 import io.sealift.protocol.view.ViewMessage;
 import io.sealift.protocol.view.ViewMessage.ViewHead;
 import io.sealift.runtime.schedule.Backoff;
@@ -59,7 +60,7 @@ public final class ViewPublisher {
    * the caller should then skip the remaining messages.
    */
   public interface Sender {
-    boolean send(RegionId region, ViewMessage message);
+    boolean send(RegionId region, SiteMessage message);
   }
 
   /** The ids of one site's view, and the state of its delivery. */

@@ -15,7 +15,7 @@ import io.sealift.net.tunnel.TunnelClient;
 import io.sealift.net.tunnel.TunnelProof;
 import io.sealift.net.tunnel.TunnelRequest;
 import io.sealift.net.tunnel.TunnelTarget;
-import io.sealift.protocol.view.ViewMessage;
+import io.sealift.protocol.view.SiteMessage;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Instant;
@@ -231,7 +231,7 @@ public record ClusterAdmission(
                 .siteSender()
                 .accept(
                     source,
-                    new ViewMessage.TunnelWanted(
+                    new SiteMessage.TunnelWanted(
                         certificateSha256, port == PortKind.BLOCK, caller, callId)));
   }
 

@@ -1,7 +1,7 @@
 package io.sealift.coordinator.tunnel;
 
 import io.sealift.model.RegionId;
-import io.sealift.protocol.view.ViewMessage;
+import io.sealift.protocol.view.SiteMessage;
 import java.util.function.BiConsumer;
 
 /**
@@ -9,4 +9,4 @@ import java.util.function.BiConsumer;
  *
  * @param siteSender sends a message to a region's agents
  */
-public record ClusterTunnels(LocalTargets local, BiConsumer<RegionId, ViewMessage> siteSender) {}
+public record ClusterTunnels(LocalTargets local, BiConsumer<RegionId, SiteMessage> siteSender) {}

@@ -18,7 +18,7 @@ import io.sealift.operations.backup.HeadOfficeBackupParts;
 import io.sealift.operations.backup.SealedBackup;
 import io.sealift.protocol.api.BackupApi;
 import io.sealift.protocol.api.BackupApi.BackupState;
-import io.sealift.protocol.view.ViewMessage;
+import io.sealift.protocol.view.SiteMessage;
 import io.sealift.runtime.file.BootId;
 import io.sealift.runtime.schedule.ManualRuntime;
 import io.sealift.security.recovery.RecoveryKey;
@@ -246,7 +246,7 @@ class ClusterBackupServiceTest {
 
   @Test
   void aBackupThatIsTooLargeAsksForADirectory() throws Exception {
-    journalOf(ViewMessage.BackupPiece.MAX_BACKUP_BYTES);
+    journalOf(SiteMessage.BackupPiece.MAX_BACKUP_BYTES);
     rounds(3);
     now = now.plus(Duration.ofHours(1));
 

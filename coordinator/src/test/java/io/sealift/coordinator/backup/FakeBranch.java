@@ -11,7 +11,7 @@ import io.sealift.model.KeyRingId;
 import io.sealift.model.RegionId;
 import io.sealift.operations.backup.SealedBackup;
 import io.sealift.protocol.message.AgentMessage;
-import io.sealift.protocol.view.ViewMessage;
+import io.sealift.protocol.view.SiteMessage;
 import io.sealift.security.recovery.BackupSigner;
 import io.sealift.security.recovery.PublicRecoveryKey;
 import io.sealift.security.recovery.RecoveryKey;
@@ -70,14 +70,14 @@ public final class FakeBranch {
             file.size(),
             Optional.empty(),
             wantsReceipt));
-    List<ViewMessage> sent = new ArrayList<>();
+    List<SiteMessage> sent = new ArrayList<>();
     backups.runRound(
         new ClusterBackupService.SiteChannel(
             () -> true, region::equals, (to, message) -> sent.add(message)));
-    for (ViewMessage message : sent) {
-      if (message instanceof ViewMessage.BackupWanted(var _, var kept) && kept.isPresent()) {
+    for (SiteMessage message : sent) {
+      if (message instanceof SiteMessage.BackupWanted(var _, var kept) && kept.isPresent()) {
         receipts.add(kept.get());
-      } else if (message instanceof ViewMessage.BackupWanted wanted) {
+      } else if (message instanceof SiteMessage.BackupWanted wanted) {
         PublicRecoveryKey key = wanted.recoveryKeys().current();
         pin = Optional.of(key.fingerprint());
         var label = new SealedBackup.Label(Optional.of(region), ring, state(), Instant.EPOCH);
@@ -88,12 +88,12 @@ public final class FakeBranch {
                 Base64.getEncoder()
                     .encodeToString(SealedBackup.seal(label, key, signer, new byte[] {7}))));
       } else {
-        receive((ViewMessage.BackupPiece) message);
+        receive((SiteMessage.BackupPiece) message);
       }
     }
   }
 
-  private void receive(ViewMessage.BackupPiece piece) throws IOException {
+  private void receive(SiteMessage.BackupPiece piece) throws IOException {
     assertThat(piece.offset()).isEqualTo(file.size());
     receiving = Optional.of(piece.backupId());
     receivedBytes += piece.data().length();

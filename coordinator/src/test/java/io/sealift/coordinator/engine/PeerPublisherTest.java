@@ -15,7 +15,7 @@ import io.sealift.net.kafka.Topics;
 import io.sealift.protocol.api.BandwidthCalendar;
 import io.sealift.protocol.api.LinkJson;
 import io.sealift.protocol.message.AgentMessage.AgentRegistered;
-import io.sealift.protocol.view.ViewMessage;
+import io.sealift.protocol.view.SiteMessage;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -37,7 +37,7 @@ class PeerPublisherTest {
   private final Map<RegionId, Set<RegionId>> used = new HashMap<>();
   private final Set<Set<RegionId>> failingLinks = new HashSet<>();
   private final List<String> broadcast = new ArrayList<>();
-  private final Map<RegionId, List<ViewMessage>> received = new HashMap<>();
+  private final Map<RegionId, List<SiteMessage>> received = new HashMap<>();
   private final AgentAddressPublisher publisher =
       new AgentAddressPublisher((key, value) -> broadcast.add(key));
   private final PeerPublisher peerPublisher =
@@ -48,7 +48,7 @@ class PeerPublisherTest {
     return new RegionId("shop-" + number);
   }
 
-  private List<ViewMessage> at(RegionId region) {
+  private List<SiteMessage> at(RegionId region) {
     return received.computeIfAbsent(region, any -> new ArrayList<>());
   }
 
@@ -89,7 +89,7 @@ class PeerPublisherTest {
     assertThat(broadcast).containsExactly("address/zurich/a");
     assertThat(at(shop(1)))
         .hasSize(2)
-        .endsWith(new ViewMessage.PeerList(List.of(OFFICE), List.of(), List.of(shop(1))));
+        .endsWith(new SiteMessage.PeerList(List.of(OFFICE), List.of(), List.of(shop(1))));
     assertThat(at(OFFICE)).hasSize(shops + 1);
     List<LinkJson> links = replica.read(state -> RegionJsonMapper.links(state, agents, now));
     assertThat(links).hasSize(2 * shops);
@@ -115,8 +115,8 @@ class PeerPublisherTest {
     step(true);
 
     assertThat(received).containsOnlyKeys(shop(1), shop(2));
-    assertThat(at(shop(1))).map(ViewMessage::key).containsExactly("peer/shop-2", "peers");
-    assertThat(at(shop(2))).map(ViewMessage::key).containsExactly("peer/shop-1", "peers");
+    assertThat(at(shop(1))).map(SiteMessage::key).containsExactly("peer/shop-2", "peers");
+    assertThat(at(shop(2))).map(SiteMessage::key).containsExactly("peer/shop-1", "peers");
   }
 
   @Test
@@ -152,13 +152,13 @@ class PeerPublisherTest {
     replica.regions().forEach(region -> agents.recordRegistration(agent(region), now));
     step(true);
     assertThat(broadcast).containsExactlyInAnyOrder("address/shop-1/a", "address/shop-2/a");
-    assertThat(at(shop(1))).map(ViewMessage::key).contains("peer/shop-2");
+    assertThat(at(shop(1))).map(SiteMessage::key).contains("peer/shop-2");
   }
 
   @Test
   void theKeyOfAReplacedMachineIsRevokedEvenIfItHasUsedUpItsBudget() throws Exception {
     start(5);
-    List<ViewMessage> all = new ArrayList<>();
+    List<SiteMessage> all = new ArrayList<>();
     for (int i = 0; i < 3_000; i++) {
       agents.recordRegistration(agent(shop(1)).withSigningPublicKey("key" + i), now);
       step(true);
@@ -170,7 +170,7 @@ class PeerPublisherTest {
 
     assertThat(all)
         .hasSizeLessThan(2_000)
-        .endsWith(new ViewMessage.PeerAddresses(shop(1), List.of()));
+        .endsWith(new SiteMessage.PeerAddresses(shop(1), List.of()));
   }
 
   @Test
@@ -201,6 +201,6 @@ class PeerPublisherTest {
     step(true);
 
     assertThat(received).containsOnlyKeys(shop(1), shop(2));
-    assertThat(at(shop(1))).map(ViewMessage::key).contains("peer/shop-2");
+    assertThat(at(shop(1))).map(SiteMessage::key).contains("peer/shop-2");
   }
 }

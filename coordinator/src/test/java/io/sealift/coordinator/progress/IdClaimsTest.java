@@ -8,7 +8,7 @@ import io.sealift.model.QualifiedAgentId;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.message.AgentMessage.IdClaimed;
 import io.sealift.protocol.message.Endpoint;
-import io.sealift.protocol.view.ViewMessage.ClaimAnswered;
+import io.sealift.protocol.view.SiteMessage.ClaimAnswered;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.stream.IntStream;

@@ -7,7 +7,7 @@ import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.message.AgentMessage.AgentRegistered;
 import io.sealift.protocol.message.AgentMessage.IdClaimed;
-import io.sealift.protocol.view.ViewMessage.ClaimAnswered;
+import io.sealift.protocol.view.SiteMessage.ClaimAnswered;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;

@@ -16,6 +16,7 @@ import io.sealift.model.KeyRingId;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.view.DecisionSequenceNumber;
 import io.sealift.protocol.view.SiteImage;
+import io.sealift.protocol.view.SiteMessage;
 import io.sealift.protocol.view.ViewMessage;
 import java.util.HashMap;
 import java.util.Map;
@@ -29,7 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** The signed entries by which a pilot's hosts decide to go forward or back. */
 class PilotViewTest {
   private final TestName web = new TestName();
-  private final Map<String, ViewMessage> topic = new HashMap<>();
+  private final Map<String, SiteMessage> topic = new HashMap<>();
   private final TestStateReader journal = new TestStateReader(web.cluster.state);
   private final ViewPublisher publisher =
       new ViewPublisher(
@@ -50,7 +51,7 @@ class PilotViewTest {
     web.set(TestRule.to(SOUTH, WEST).pilots(SOUTH));
   }
 
-  private boolean send(RegionId region, ViewMessage message) {
+  private boolean send(RegionId region, SiteMessage message) {
     if (region.equals(SOUTH)) {
       topic.put(message.key(), message);
     }

@@ -43,9 +43,9 @@ import io.sealift.protocol.view.DecisionSequenceNumber;
 import io.sealift.protocol.view.HostAccessKey;
 import io.sealift.protocol.view.HostAccessKeyProof;
 import io.sealift.protocol.view.SiteImage;
+import io.sealift.protocol.view.SiteMessage;
 import io.sealift.protocol.view.VacantName;
 import io.sealift.protocol.view.VersionWithdrawalHistory;
-import io.sealift.protocol.view.ViewMessage;
 import io.sealift.protocol.view.ViewMessage.ImageWithReaders;
 import io.sealift.protocol.view.ViewMessage.ViewHead;
 import io.sealift.protocol.view.ViewMessage.ViewPage;
@@ -79,8 +79,8 @@ class SiteViewTest {
   private final SecretSealer sealer = IncrementalStateCheck.SEALER;
   private final LiveAgents agents = new LiveAgents();
   private final ViewSyncTracker viewSync = agents.views();
-  private final Map<String, ViewMessage> topic = new HashMap<>();
-  private final List<ViewMessage> sent = new ArrayList<>();
+  private final Map<String, SiteMessage> topic = new HashMap<>();
+  private final List<SiteMessage> sent = new ArrayList<>();
   private final TestStateReader journal = new TestStateReader(cluster.state);
   private final ViewPublisher publisher =
       new ViewPublisher(journal, cluster.policy.catalog(), sealer, this::send, viewSync);
@@ -94,7 +94,7 @@ class SiteViewTest {
     web.set(TestRule.to(SOUTH));
   }
 
-  private boolean send(RegionId region, ViewMessage message) {
+  private boolean send(RegionId region, SiteMessage message) {
     if (region.equals(SOUTH)) {
       topic.put(message.key(), message);
       sent.add(message);
@@ -107,12 +107,12 @@ class SiteViewTest {
   }
 
   /** Returns what a step sends after a change. */
-  private List<ViewMessage> publish() {
+  private List<SiteMessage> publish() {
     journal.changes++;
     return step();
   }
 
-  private List<ViewMessage> step() {
+  private List<SiteMessage> step() {
     sent.clear();
     publisher.step(cluster.now);
     return List.copyOf(sent);
@@ -422,7 +422,7 @@ class SiteViewTest {
     List<Integer> resentAfter = new ArrayList<>();
     for (int second = 0; second < 40; second++) {
       agentRuns();
-      List<ViewMessage> again = step();
+      List<SiteMessage> again = step();
       if (!again.isEmpty()) {
         assertThat(again).hasSize(whole);
         resentAfter.add(second);
@@ -496,7 +496,7 @@ class SiteViewTest {
     publish();
     assertThat(answer).isNotDone();
 
-    var announced = (ViewMessage.PositionReached) sent.get(0);
+    var announced = (SiteMessage.PositionReached) sent.get(0);
     agents.recordRegistration(agent.withSeen(Optional.of(announced.state())), cluster.now);
     step();
     assertThat(answer).isCompletedWithValue(outcome);

@@ -14,7 +14,7 @@ import io.sealift.model.AgentId;
 import io.sealift.model.KeyRingId;
 import io.sealift.protocol.message.AgentMessage;
 import io.sealift.protocol.message.Endpoint;
-import io.sealift.protocol.view.ViewMessage;
+import io.sealift.protocol.view.SiteMessage;
 import io.sealift.protocol.view.ViewMessage.ViewHead;
 import io.sealift.protocol.view.ViewMessage.ViewPage;
 import java.util.ArrayList;
@@ -29,7 +29,7 @@ class ViewResendTest {
   private final FakeRegions cluster = web.cluster;
   private final LiveAgents agents = new LiveAgents();
   private final TestStateReader journal = new TestStateReader(cluster.state);
-  private final List<ViewMessage> sent = new ArrayList<>();
+  private final List<SiteMessage> sent = new ArrayList<>();
   private final ViewPublisher publisher =
       new ViewPublisher(
           journal,
@@ -58,7 +58,7 @@ class ViewResendTest {
       agents.recordRegistration(TestAgents.agent("a", NORTH, 1, 1, cluster.now), cluster.now);
       publisher.step(cluster.now);
     }
-    return sent.stream().map(ViewMessage::key).toList();
+    return sent.stream().map(SiteMessage::key).toList();
   }
 
   private void reports(String view, Optional<List<Integer>> missing) {

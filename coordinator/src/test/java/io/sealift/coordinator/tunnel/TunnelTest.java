@@ -32,7 +32,7 @@ import io.sealift.protocol.api.AccountRole;
 import io.sealift.protocol.api.KeyPermission;
 import io.sealift.protocol.message.Endpoint;
 import io.sealift.protocol.message.TunnelAccess;
-import io.sealift.protocol.view.ViewMessage;
+import io.sealift.protocol.view.SiteMessage;
 import io.sealift.runtime.telemetry.ApiMetricNames;
 import io.sealift.security.authority.CertificateAuthority;
 import io.sealift.security.signature.AccessKey;
@@ -88,7 +88,7 @@ class TunnelTest {
       Sec-WebSocket-Key: dGhlIHNhbXBsZSBub25jZQ==\r
       """;
 
-  private final BlockingQueue<ViewMessage> calls = new LinkedBlockingQueue<>();
+  private final BlockingQueue<SiteMessage> calls = new LinkedBlockingQueue<>();
   private final TlsCertificate authority =
       CertificateAuthority.create("sealift-ca-1", Instant.now(), Duration.ofDays(1));
   private final ServerSocket target = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
@@ -300,7 +300,7 @@ class TunnelTest {
 
     api.cluster.put(new RegionRateLimit(EAST, Optional.empty(), 1, Optional.of(1L)));
     Future<DialedConnection> waiting = inBackground(() -> toWest.open(LONG));
-    new DialBack(holder("agent-west")).handle((ViewMessage.TunnelWanted) calls.take(), listener);
+    new DialBack(holder("agent-west")).handle((SiteMessage.TunnelWanted) calls.take(), listener);
     try (Socket source = target.accept();
         DialedConnection receiver = waiting.get()) {
       source.getOutputStream().write(new byte[1000]);
@@ -343,7 +343,7 @@ class TunnelTest {
     Dialer toWest =
         dialer(holder("agent-east"), TunnelTarget.ofAgent(agentOf(WEST), PortKind.BLOCK));
     Future<DialedConnection> waiting = inBackground(() -> toWest.open(LONG));
-    var call = (ViewMessage.TunnelWanted) calls.take();
+    var call = (SiteMessage.TunnelWanted) calls.take();
     var answer = TunnelTarget.ofCall(call.callId(), PortKind.BLOCK);
     assertRefused(holder("agent-east"), answer, "nobody waits");
     new DialBack(holder("agent-west")).handle(call, listener);
@@ -452,7 +452,7 @@ class TunnelTest {
     Dialer toWest =
         dialer(holder("agent-shop"), TunnelTarget.ofAgent(agentOf(WEST), PortKind.BLOCK));
     Future<DialedConnection> waiting = inBackground(() -> toWest.open(LONG));
-    new DialBack(holder("agent-west")).handle((ViewMessage.TunnelWanted) calls.take(), listener);
+    new DialBack(holder("agent-west")).handle((SiteMessage.TunnelWanted) calls.take(), listener);
     try (Socket west = target.accept();
         DialedConnection shop = waiting.get()) {
       shop.socket().getOutputStream().write(new byte[20_000]);
@@ -488,7 +488,7 @@ class TunnelTest {
             TunnelTarget.ofAgent(second, PortKind.BLOCK));
 
     Future<DialedConnection> waiting = inBackground(() -> user.open(LONG));
-    new DialBack(holder("agent-east")).handle((ViewMessage.TunnelWanted) calls.take(), listener);
+    new DialBack(holder("agent-east")).handle((SiteMessage.TunnelWanted) calls.take(), listener);
 
     assertCarries(target.accept(), waiting.get().socket());
   }

@@ -3,6 +3,7 @@ package io.sealift.agent.attempt;
 import io.sealift.model.FailureCode;
 import io.sealift.model.FailureException;
 import io.sealift.protocol.message.TaskHeader;
+import io.sealift.protocol.view.SiteMessage;
 import io.sealift.protocol.view.ViewMessage;
 
 /**
@@ -20,10 +21,10 @@ public final class EpochFence {
    * last message counts even if its epoch is lower, so that no wrong clock can stop a site for
    * good.
    */
-  public void onViewMessage(ViewMessage message) {
+  public void onSiteMessage(SiteMessage message) {
     if (message instanceof ViewMessage.ViewHead head) {
       epoch = head.state().position().journal();
-    } else if (message instanceof ViewMessage.PositionReached reached) {
+    } else if (message instanceof SiteMessage.PositionReached reached) {
       epoch = reached.state().position().journal();
     }
   }

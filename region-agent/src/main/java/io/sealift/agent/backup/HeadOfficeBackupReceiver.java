@@ -3,7 +3,7 @@ package io.sealift.agent.backup;
 import io.sealift.operations.backup.BackupDirectory;
 import io.sealift.operations.backup.SealedBackup;
 import io.sealift.protocol.message.AgentMessage;
-import io.sealift.protocol.view.ViewMessage;
+import io.sealift.protocol.view.SiteMessage;
 import io.sealift.security.recovery.PublicRecoveryKey;
 import java.io.IOException;
 import java.time.InstantSource;
@@ -35,7 +35,7 @@ final class HeadOfficeBackupReceiver {
    * Appends the next piece of a backup, and ignores pieces out of order. The site's report tells
    * the sender where to resume.
    */
-  void receive(ViewMessage.BackupPiece piece) {
+  void receive(SiteMessage.BackupPiece piece) {
     Optional<String> id = Optional.of(piece.backupId());
     if (piece.offset() == 0 && !id.equals(receivingId)) {
       startReceiving(id, piece.size());

@@ -10,7 +10,7 @@ import io.sealift.protocol.message.AgentMessage;
 import io.sealift.protocol.message.AgentMessage.BackupsChecked;
 import io.sealift.protocol.message.AgentMessage.KeyRingSaved;
 import io.sealift.protocol.message.UntrustedText;
-import io.sealift.protocol.view.ViewMessage;
+import io.sealift.protocol.view.SiteMessage;
 import io.sealift.runtime.file.Directories;
 import io.sealift.runtime.schedule.RoleRuntime;
 import io.sealift.runtime.schedule.Worker;
@@ -53,7 +53,7 @@ public final class SiteBackupService implements AutoCloseable {
   // memory.
   private final AtomicReference<Optional<RecoveryKeys>> pendingRequest =
       new AtomicReference<>(Optional.empty());
-  private final AtomicReference<Optional<ViewMessage.BackupPiece>> pendingPiece =
+  private final AtomicReference<Optional<SiteMessage.BackupPiece>> pendingPiece =
       new AtomicReference<>(Optional.empty());
 
   private volatile Optional<String> keptElsewhere = Optional.empty();
@@ -98,14 +98,14 @@ public final class SiteBackupService implements AutoCloseable {
    * Remembers a request for a key ring backup, or a piece of the head office's backup, for the next
    * {@link #check}. Ignores all other messages.
    */
-  public void onMessage(ViewMessage message) {
-    if (message instanceof ViewMessage.BackupWanted request) {
+  public void onMessage(SiteMessage message) {
+    if (message instanceof SiteMessage.BackupWanted request) {
       if (request.keptElsewhere().isPresent()) {
         keptElsewhere = request.keptElsewhere();
       } else {
         pendingRequest.set(Optional.of(request.recoveryKeys()));
       }
-    } else if (message instanceof ViewMessage.BackupPiece piece) {
+    } else if (message instanceof SiteMessage.BackupPiece piece) {
       pendingPiece.set(Optional.of(piece));
     }
   }

@@ -9,7 +9,7 @@ import io.sealift.protocol.message.AgentMessage.SiteDiagnosed;
 import io.sealift.protocol.message.CheckResult;
 import io.sealift.protocol.message.OfflinePeriod;
 import io.sealift.protocol.message.UntrustedText;
-import io.sealift.protocol.view.ViewMessage;
+import io.sealift.protocol.view.SiteMessage;
 import io.sealift.runtime.json.StrictJson;
 import java.time.Duration;
 import java.time.Instant;
@@ -76,8 +76,8 @@ public final class DiagnosisSender {
    * Records a request for a diagnosis. Only the last one is kept, so a flood of requests needs no
    * memory.
    */
-  public void onMessage(ViewMessage message) {
-    if (message instanceof ViewMessage.DiagnosisWanted request) {
+  public void onMessage(SiteMessage message) {
+    if (message instanceof SiteMessage.DiagnosisWanted request) {
       latestRequest = request.request();
     }
   }

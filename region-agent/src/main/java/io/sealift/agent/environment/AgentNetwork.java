@@ -14,7 +14,7 @@ import io.sealift.net.tunnel.TunnelClient;
 import io.sealift.protocol.message.AgentMessage.AgentRegistered;
 import io.sealift.protocol.message.Endpoint;
 import io.sealift.protocol.message.LinkProbeResult;
-import io.sealift.protocol.view.ViewMessage;
+import io.sealift.protocol.view.SiteMessage;
 import io.sealift.security.tls.TlsCertificate;
 import io.vertx.core.Vertx;
 import java.util.List;
@@ -41,7 +41,7 @@ public record AgentNetwork(
     BiFunction<AgentRegistered, Boolean, LinkProbeResult> probes,
     Supplier<List<String>> addresses,
     Function<AgentRegistered, AgentDialers> routes,
-    BiConsumer<ViewMessage.TunnelWanted, Endpoint> dialBack) {
+    BiConsumer<SiteMessage.TunnelWanted, Endpoint> dialBack) {
   /** Returns real sockets, which fall back to the head office's tunnels. */
   public static AgentNetwork system(
       Optional<TunnelClient> headOffice, KnownClientAddresses knownAddresses) {

@@ -10,7 +10,7 @@ import io.sealift.protocol.message.AgentMessage.AgentRegistered;
 import io.sealift.protocol.message.AgentRegistry;
 import io.sealift.protocol.message.DirectiveMessage;
 import io.sealift.protocol.message.DirectiveMessage.AgentAddress;
-import io.sealift.protocol.view.ViewMessage;
+import io.sealift.protocol.view.SiteMessage;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.HashMap;
@@ -100,11 +100,11 @@ public final class AgentRegistryUpdater implements RecordHandler {
   }
 
   /** Updates the registry if the message is about the site's peers. Ignores other messages. */
-  public synchronized void onViewMessage(ViewMessage message) {
-    if (message instanceof ViewMessage.PeerAddresses peer) {
+  public synchronized void onSiteMessage(SiteMessage message) {
+    if (message instanceof SiteMessage.PeerAddresses peer) {
       peerAddresses.put(peer.region(), peer.agents());
       update(peer.region());
-    } else if (message instanceof ViewMessage.PeerList list) {
+    } else if (message instanceof SiteMessage.PeerList list) {
       peers = Set.copyOf(list.addressed());
       peerAddresses.keySet().forEach(this::update);
     }

@@ -6,7 +6,7 @@ import io.sealift.model.RegionId;
 import io.sealift.protocol.message.AgentMessage;
 import io.sealift.protocol.message.AgentMessage.AgentRegistered;
 import io.sealift.protocol.message.LinkProbeResult;
-import io.sealift.protocol.view.ViewMessage;
+import io.sealift.protocol.view.SiteMessage;
 import io.sealift.runtime.schedule.Backoff;
 import io.sealift.runtime.schedule.Worker;
 import java.time.Duration;
@@ -65,7 +65,7 @@ public final class LinkProbeScheduler implements AutoCloseable {
   private final Queue<Runnable> pendingProbes = new ConcurrentLinkedQueue<>();
   private final Semaphore threadPermits = new Semaphore(MAX_THREADS);
   private final AtomicBoolean isReportDue = new AtomicBoolean(true);
-  private volatile Optional<ViewMessage.PeerList> peers = Optional.empty();
+  private volatile Optional<SiteMessage.PeerList> peers = Optional.empty();
   private List<LinkProbeResult> lastReported = List.of();
   private Instant reportedAt = Instant.MIN;
   private long lastLossCount;
@@ -95,8 +95,8 @@ public final class LinkProbeScheduler implements AutoCloseable {
    * Applies a list of peers, and ignores other messages. Each list triggers a report, because its
    * sender may have just taken over the engine.
    */
-  public void onMessage(ViewMessage message) {
-    if (message instanceof ViewMessage.PeerList list) {
+  public void onMessage(SiteMessage message) {
+    if (message instanceof SiteMessage.PeerList list) {
       peers = Optional.of(list);
       isReportDue.set(true);
     }
@@ -164,7 +164,7 @@ public final class LinkProbeScheduler implements AutoCloseable {
     }
     Map<RegionId, List<AgentRegistered>> candidatesByRegion = new TreeMap<>();
     peers
-        .map(ViewMessage.PeerList::probed)
+        .map(SiteMessage.PeerList::probed)
         .orElseGet(() -> sources.agents().regions().stream().filter(isNeeded).toList())
         .forEach(region -> candidatesByRegion.put(region, sources.candidates(region)));
     candidatesByRegion.values().removeIf(List::isEmpty);

@@ -1,10 +1,10 @@
 package io.sealift.agent.membership;
 
 import io.sealift.agent.config.RegionAgentSettings;
-import io.sealift.agent.server.BlockServer;
 import io.sealift.agent.server.BlockingFutures;
-import io.sealift.agent.server.ControlServer;
 import io.sealift.agent.server.LocalAddressResolver;
+import io.sealift.agent.server.block.BlockServer;
+import io.sealift.agent.server.control.ControlServer;
 import io.sealift.net.dial.AgentDialers;
 import io.sealift.net.kafka.KafkaReachability;
 import io.sealift.protocol.message.Endpoint;

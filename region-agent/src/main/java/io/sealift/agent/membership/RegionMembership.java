@@ -10,7 +10,7 @@ import io.sealift.protocol.message.AgentMessage.IdClaimed;
 import io.sealift.protocol.message.Endpoint;
 import io.sealift.protocol.message.StoreStatus;
 import io.sealift.protocol.message.UntrustedText;
-import io.sealift.protocol.view.ViewMessage.ClaimAnswered;
+import io.sealift.protocol.view.SiteMessage.ClaimAnswered;
 import io.sealift.runtime.schedule.Time;
 import java.time.Duration;
 import java.util.Optional;

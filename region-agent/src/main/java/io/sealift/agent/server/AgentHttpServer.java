@@ -35,11 +35,11 @@ public abstract class AgentHttpServer {
   // KiB in hexadecimal.
   private static final int MAX_HEADER_BYTES = 16 << 10;
 
-  final Vertx vertx;
-  final HttpServer server;
+  protected final Vertx vertx;
+  protected final HttpServer server;
   private volatile boolean stopping;
 
-  AgentHttpServer(Vertx vertx, HttpServerOptions options) {
+  protected AgentHttpServer(Vertx vertx, HttpServerOptions options) {
     this.vertx = vertx;
     this.server = vertx.createHttpServer(options);
   }
@@ -59,7 +59,7 @@ public abstract class AgentHttpServer {
    * Returns the common server options: HTTP/1.1 only, no compression, an idle timeout, and size
    * limits for request headers.
    */
-  static HttpServerOptions serverOptions() {
+  protected static HttpServerOptions serverOptions() {
     return new HttpServerOptions()
         .setIdleTimeout(Math.toIntExact(IDLE_TIMEOUT.toSeconds()))
         .setIdleTimeoutUnit(TimeUnit.SECONDS)
@@ -85,7 +85,7 @@ public abstract class AgentHttpServer {
    *
    * @param connectionHandler prepares each new connection
    */
-  final void serve(
+  protected final void serve(
       Handler<HttpConnection> connectionHandler, Handler<HttpServerRequest> requestHandler) {
     server.connectionHandler(connection -> {
       ConnectionGuard.installHandlers(connection);
@@ -132,7 +132,7 @@ public abstract class AgentHttpServer {
     return server.close();
   }
 
-  final boolean isStopping() {
+  protected final boolean isStopping() {
     return stopping;
   }
 

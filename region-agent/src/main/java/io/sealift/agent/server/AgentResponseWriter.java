@@ -29,7 +29,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Writes the response to one HTTP request: a JSON body or an error. */
-final class AgentResponseWriter {
+public final class AgentResponseWriter {
   private static final Logger LOGGER = LoggerFactory.getLogger(AgentResponseWriter.class);
   private static final long DISCARD_TIMEOUT_MILLIS = 2000;
   private final HttpServerRequest request;
@@ -38,14 +38,14 @@ final class AgentResponseWriter {
   private final Context context;
   private Optional<SealedChannel> channel = Optional.empty();
 
-  AgentResponseWriter(HttpServerRequest request, TraceParent trace, Vertx vertx) {
+  public AgentResponseWriter(HttpServerRequest request, TraceParent trace, Vertx vertx) {
     this.request = request;
     this.trace = trace;
     this.vertx = vertx;
     this.context = vertx.getOrCreateContext();
   }
 
-  TraceParent trace() {
+  public TraceParent trace() {
     return trace;
   }
 
@@ -68,7 +68,7 @@ final class AgentResponseWriter {
     end(200, "application/json", body);
   }
 
-  void refuse(HttpRefusalException refusal) {
+  public void refuse(HttpRefusalException refusal) {
     TraceScope.run(trace, () -> logRefusal(refusal));
     end(refusal.status(), "text/plain; charset=utf-8", refusal.line());
   }
@@ -77,7 +77,7 @@ final class AgentResponseWriter {
    * Responds to an unknown URL path. If the client runs another release, the error says so, because
    * the client could mistake a plain 404 for a missing image.
    */
-  void refuseUnknownPath() {
+  public void refuseUnknownPath() {
     ReleaseHeader.upgradeHint("this site", request.getHeader(ReleaseHeader.NAME))
         .ifPresentOrElse(
             advice -> fail(RefusedException.invalid("", "the path is unknown" + advice)),
@@ -191,7 +191,7 @@ final class AgentResponseWriter {
   }
 
   /** Creates the JSON on a worker thread. An exception becomes an error response. */
-  void sendJsonFrom(Callable<String> body) {
+  public void sendJsonFrom(Callable<String> body) {
     vertx
         .executeBlocking(() -> TraceScope.within(trace, body::call), false)
         .onSuccess(this::sendJson)

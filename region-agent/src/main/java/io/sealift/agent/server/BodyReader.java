@@ -83,7 +83,7 @@ public final class BodyReader extends ChannelInboundHandlerAdapter implements Au
   /**
    * Lets the connection's read buffer grow with its traffic. Must be called before the first read.
    */
-  static void allowLargeReads(HttpConnection connection) {
+  public static void allowLargeReads(HttpConnection connection) {
     RecvByteBufAllocator allocator =
         new AdaptiveRecvByteBufAllocator(
                 AdaptiveRecvByteBufAllocator.DEFAULT_MINIMUM,

@@ -85,15 +85,15 @@ public final class HostApiHandler {
         .register(meters);
   }
 
-  static boolean isPost(HttpServerRequest request) {
+  public static boolean isPost(HttpServerRequest request) {
     return POST_ROUTES.stream().anyMatch(route -> matches(route, request));
   }
 
-  static boolean matches(ApiRoute<?, ?> route, HttpServerRequest request) {
+  public static boolean matches(ApiRoute<?, ?> route, HttpServerRequest request) {
     return route.method().equals(request.method().name()) && route.path().equals(request.path());
   }
 
-  HostApi.Greeting greet(String certificateSha256) {
+  public HostApi.Greeting greet(String certificateSha256) {
     return authorizer.greet(certificateSha256);
   }
 
@@ -101,7 +101,7 @@ public final class HostApiHandler {
    * Handles a host's POST request: finds images, or creates or unwraps the key of a VM's disk.
    * Returns the response body.
    */
-  Object handlePost(HttpServerRequest request, byte[] body, TraceParent trace) {
+  public Object handlePost(HttpServerRequest request, byte[] body, TraceParent trace) {
     AuditedRequest auditedRequest = new AuditedRequest(request, "POST " + request.path(), trace);
     if (matches(HostApi.FIND_IMAGES, request)) {
       // Audit an image lookup only if it is refused, because hosts poll frequently.

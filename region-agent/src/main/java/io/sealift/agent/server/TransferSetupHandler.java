@@ -51,7 +51,7 @@ public final class TransferSetupHandler {
   }
 
   /** Whether a request, at the control port or the block port, is for the transfer of a segment. */
-  static boolean handles(HttpServerRequest request) {
+  public static boolean handles(HttpServerRequest request) {
     return request.method().equals(HttpMethod.POST)
         && TRANSFER_PATH.matcher(String.valueOf(request.path())).matches();
   }
@@ -59,7 +59,7 @@ public final class TransferSetupHandler {
   /**
    * Whether this is the POST to the control port with which a client asks to open a read session.
    */
-  static boolean opensSession(HttpServerRequest request) {
+  public static boolean opensSession(HttpServerRequest request) {
     return request.method().equals(HttpMethod.POST)
         && SESSION_PATH.matcher(String.valueOf(request.path())).matches();
   }

@@ -74,7 +74,7 @@ public final class UserTransferDispatcher implements AutoCloseable {
     this.readExecutor = new FairTransferExecutor(runtime, memory.maxReads());
   }
 
-  void announce(
+  public void announce(
       HttpServerRequest request,
       byte[] body,
       AgentResponseWriter responseWriter,
@@ -185,7 +185,7 @@ public final class UserTransferDispatcher implements AutoCloseable {
    * Answers a request at the control port for the hashes of a disk's segments. Returns false if the
    * request is for something else.
    */
-  boolean serveHashes(HttpServerRequest request, AgentResponseWriter responseWriter) {
+  public boolean serveHashes(HttpServerRequest request, AgentResponseWriter responseWriter) {
     Matcher path = HASHES_PATH.matcher(String.valueOf(request.path()));
     if (!request.method().equals(HttpMethod.GET) || !path.matches()) {
       return false;

@@ -1,9 +1,7 @@
 /**
- * The block port (segments, users' transfers), the control port (grants, announcements) and the
- * management port (metrics, health). Control and data are separate, as in FTP. The control port
- * uses TLS and carries the keys. The block port is plain HTTP, because its payload is already
- * encrypted, so the kernel can send files with {@code sendfile}. Tickets are signed capabilities,
- * which the agent checks without asking a coordinator.
+ * What several of the agent's ports use: the HTTP server, and users' transfers, which are announced
+ * at the control port and run at the block port. Control and data are separate, as in FTP. Tickets
+ * are signed capabilities, which the agent checks without asking a coordinator.
  */
 @NullMarked
 package io.sealift.agent.server;

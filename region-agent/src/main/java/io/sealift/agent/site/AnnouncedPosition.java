@@ -3,7 +3,7 @@ package io.sealift.agent.site;
 import io.sealift.protocol.message.JournalHistory;
 import io.sealift.protocol.message.JournalPosition;
 import io.sealift.protocol.message.SignedRevocations;
-import io.sealift.protocol.view.ViewMessage.PositionReached;
+import io.sealift.protocol.view.SiteMessage.PositionReached;
 import io.sealift.protocol.view.ViewMessage.ViewHead;
 import java.util.List;
 import java.util.Optional;

@@ -1,6 +1,7 @@
 package io.sealift.agent.site;
 
 import io.sealift.model.release.NewerReleaseException;
+import io.sealift.protocol.view.SiteMessage;
 import io.sealift.protocol.view.ViewMessage;
 import io.sealift.protocol.view.ViewMessage.ViewHead;
 import io.sealift.protocol.view.ViewMessage.ViewPage;
@@ -40,7 +41,7 @@ final class SiteViewAssembler {
         .findFirst();
   }
 
-  void add(ViewMessage message) {
+  void add(SiteMessage message) {
     unreadableParts.remove(message.key());
     switch (message) {
       case ViewPage page ->
@@ -50,9 +51,16 @@ final class SiteViewAssembler {
                   .filter(existing -> existing.page().equals(page))
                   .orElseGet(() -> IndexedViewPage.of(page)));
       case ViewHead head -> pendingHead = Optional.of(head);
-      case ViewMessage.PositionReached reached ->
+      case SiteMessage.PositionReached reached ->
           announcedPosition = Optional.of(AnnouncedPosition.after(announcedPosition(), reached));
-      default -> {}
+      case SiteMessage.ClaimAnswered _,
+          SiteMessage.PeerList _,
+          SiteMessage.PeerAddresses _,
+          SiteMessage.RollCall _,
+          SiteMessage.DiagnosisWanted _,
+          SiteMessage.BackupWanted _,
+          SiteMessage.BackupPiece _,
+          SiteMessage.TunnelWanted _ -> {}
     }
   }
 

@@ -3,7 +3,7 @@ package io.sealift.agent.site;
 import io.sealift.net.kafka.RecordHandler;
 import io.sealift.protocol.message.JsonMessageCodec;
 import io.sealift.protocol.message.MessageFormatException;
-import io.sealift.protocol.view.ViewMessage;
+import io.sealift.protocol.view.SiteMessage;
 import io.sealift.protocol.view.ViewMessage.ViewHead;
 import java.util.List;
 import java.util.Objects;
@@ -21,12 +21,12 @@ final class SiteViewListener implements RecordHandler {
 
   private static final Logger LOGGER = LoggerFactory.getLogger(SiteViewListener.class);
 
-  private final JsonMessageCodec<ViewMessage> codec = JsonMessageCodec.lenient(ViewMessage.class);
+  private final JsonMessageCodec<SiteMessage> codec = JsonMessageCodec.lenient(SiteMessage.class);
   private final SiteViewAssembler assembler = new SiteViewAssembler();
   private final HostAuthorizer authorizer;
   private final Runnable requestReport;
   private boolean isCaughtUp;
-  volatile Consumer<ViewMessage> observer = message -> {};
+  volatile Consumer<SiteMessage> observer = message -> {};
 
   /**
    * Creates a listener that gives each new view to {@code authorizer} and then runs {@code
@@ -50,7 +50,7 @@ final class SiteViewListener implements RecordHandler {
   @Override
   public synchronized void handle(ConsumerRecord<String, byte[]> record) {
     try {
-      ViewMessage message = codec.decode(Objects.requireNonNullElse(record.value(), new byte[0]));
+      SiteMessage message = codec.decode(Objects.requireNonNullElse(record.value(), new byte[0]));
       assembler.add(message);
       observer.accept(message);
     } catch (MessageFormatException e) {

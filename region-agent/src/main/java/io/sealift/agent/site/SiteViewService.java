@@ -13,7 +13,7 @@ import io.sealift.net.kafka.RecordHandler;
 import io.sealift.protocol.message.AgentMessage.ViewApplied;
 import io.sealift.protocol.message.MessageFormatException;
 import io.sealift.protocol.message.SignedJournalPosition;
-import io.sealift.protocol.view.ViewMessage;
+import io.sealift.protocol.view.SiteMessage;
 import io.sealift.runtime.schedule.Backoff;
 import io.sealift.runtime.schedule.RetryLoop;
 import io.sealift.runtime.schedule.RoleRuntime;
@@ -179,7 +179,7 @@ public final class SiteViewService implements AutoCloseable {
    * Returns the handler for the records of the region's view topic. It updates the site's view, and
    * also passes each message to {@code observer}.
    */
-  public RecordHandler listener(Consumer<ViewMessage> observer) {
+  public RecordHandler listener(Consumer<SiteMessage> observer) {
     listener.observer = observer;
     return listener;
   }

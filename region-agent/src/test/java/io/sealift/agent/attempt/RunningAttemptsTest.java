@@ -18,7 +18,7 @@ import io.sealift.protocol.message.ReportMessage;
 import io.sealift.protocol.message.SignedJournalPosition;
 import io.sealift.protocol.message.TaskHeader;
 import io.sealift.protocol.ticket.TicketVerifier;
-import io.sealift.protocol.view.ViewMessage;
+import io.sealift.protocol.view.SiteMessage;
 import io.sealift.runtime.schedule.SystemRuntime;
 import io.sealift.runtime.telemetry.TraceParentFactory;
 import java.time.Duration;
@@ -100,8 +100,8 @@ class RunningAttemptsTest {
     running.register(older, Optional.empty(), () -> {});
     older.check();
 
-    fence.onViewMessage(
-        new ViewMessage.PositionReached(
+    fence.onSiteMessage(
+        new SiteMessage.PositionReached(
             new SignedJournalPosition(new JournalPosition(6, "term", 0), "c2lnbmVk"),
             List.of(),
             List.of()));

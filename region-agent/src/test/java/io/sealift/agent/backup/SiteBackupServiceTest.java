@@ -16,7 +16,7 @@ import io.sealift.operations.backup.PinnedRecoveryKey;
 import io.sealift.operations.backup.SealedBackup;
 import io.sealift.protocol.message.AgentMessage;
 import io.sealift.protocol.message.DirectiveMessage;
-import io.sealift.protocol.view.ViewMessage;
+import io.sealift.protocol.view.SiteMessage;
 import io.sealift.runtime.file.AtomicFile;
 import io.sealift.runtime.json.StrictJson;
 import io.sealift.runtime.schedule.ManualRuntime;
@@ -81,7 +81,7 @@ class SiteBackupServiceTest {
     backups.close();
   }
 
-  private AgentMessage lastAfter(ViewMessage message) {
+  private AgentMessage lastAfter(SiteMessage message) {
     backups.onMessage(message);
     backups.check();
     return sent.getLast();
@@ -97,7 +97,7 @@ class SiteBackupServiceTest {
       throws IOException {
     return (AgentMessage.BackupsChecked)
         lastAfter(
-            new ViewMessage.BackupPiece(
+            new SiteMessage.BackupPiece(
                 backup.id(),
                 (int) backup.size(),
                 offset,
@@ -112,16 +112,16 @@ class SiteBackupServiceTest {
     RecoveryKeys keys = RecoveryKeys.of(key);
     String known = Files.readString(password);
 
-    lastAfter(new ViewMessage.BackupWanted(keys, Optional.of("0".repeat(32))));
+    lastAfter(new SiteMessage.BackupWanted(keys, Optional.of("0".repeat(32))));
     assertThat(receipt).as("the backup of another ring").isEmptyFile();
 
     AtomicFile.writePrivate(password, "newer\n" + known);
-    var waiting = (AgentMessage.BackupsChecked) lastAfter(new ViewMessage.BackupWanted(keys, hash));
+    var waiting = (AgentMessage.BackupsChecked) lastAfter(new SiteMessage.BackupWanted(keys, hash));
     assertThat(receipt).as("a backup without the first password").isEmptyFile();
     assertThat(waiting.wantsReceipt()).contains(true);
 
     AtomicFile.writePrivate(password, known);
-    var done = (AgentMessage.BackupsChecked) lastAfter(new ViewMessage.BackupWanted(keys, hash));
+    var done = (AgentMessage.BackupsChecked) lastAfter(new SiteMessage.BackupWanted(keys, hash));
     assertThat(receipt).isNotEmptyFile();
     assertThat(done.wantsReceipt()).isEmpty();
   }
@@ -130,7 +130,7 @@ class SiteBackupServiceTest {
   void aSignedSuccessorGetsABackupWithAllKeys() throws Exception {
     var saved =
         (AgentMessage.KeyRingSaved)
-            lastAfter(new ViewMessage.BackupWanted(RecoveryKeys.of(key).replacing(key, other)));
+            lastAfter(new SiteMessage.BackupWanted(RecoveryKeys.of(key).replacing(key, other)));
 
     byte[] content = SealedBackup.decode("file", saved.file()).content(other, ring.backupSigner());
     assertThat(
@@ -143,7 +143,7 @@ class SiteBackupServiceTest {
 
   @Test
   void aHostileHeadOfficeGetsNoRingAndChangesNoPin() throws Exception {
-    lastAfter(new ViewMessage.BackupWanted(RecoveryKeys.of(other)));
+    lastAfter(new SiteMessage.BackupWanted(RecoveryKeys.of(other)));
 
     assertThat(sent).hasOnlyElementsOfType(AgentMessage.BackupsChecked.class);
     assertThat(pinnedKey.read()).contains(key.publicHalf());

@@ -12,7 +12,7 @@ import io.sealift.protocol.message.CheckResult;
 import io.sealift.protocol.message.OfflinePeriod;
 import io.sealift.protocol.message.OfflinePeriod.Cause;
 import io.sealift.protocol.message.UntrustedText;
-import io.sealift.protocol.view.ViewMessage;
+import io.sealift.protocol.view.SiteMessage;
 import io.sealift.runtime.json.StrictJson;
 import io.sealift.runtime.schedule.ManualRuntime;
 import java.nio.file.Files;
@@ -94,7 +94,7 @@ class DiagnosisSenderTest implements DiagnosisSender.DiagnosedAgent {
     assertThat(sent).hasSize(1);
     isFull = true;
     assertThat(after(1).checks()).allMatch(CheckResult::hasFailed);
-    sender.onMessage(new ViewMessage.DiagnosisWanted(7));
+    sender.onMessage(new SiteMessage.DiagnosisWanted(7));
     assertThat(after(0).request()).isEqualTo(7);
     after(600);
     assertThat(sent).hasSize(3);
@@ -110,7 +110,7 @@ class DiagnosisSenderTest implements DiagnosisSender.DiagnosedAgent {
     }
     assertThat(StrictJson.bytes(sent).length + networkChecks * 24_000).isLessThan(3_000_000);
     for (int request = 1; request < 500; request++) {
-      sender.onMessage(new ViewMessage.DiagnosisWanted(request));
+      sender.onMessage(new SiteMessage.DiagnosisWanted(request));
       after(0);
     }
     assertThat(after(0).request()).as("requests have a budget of their own").isBetween(50L, 100L);

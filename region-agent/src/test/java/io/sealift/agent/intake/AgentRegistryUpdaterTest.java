@@ -16,7 +16,7 @@ import io.sealift.protocol.message.Endpoint;
 import io.sealift.protocol.message.KeyProtection;
 import io.sealift.protocol.message.StoreIdentity;
 import io.sealift.protocol.message.StoreStatus;
-import io.sealift.protocol.view.ViewMessage;
+import io.sealift.protocol.view.SiteMessage;
 import io.sealift.runtime.schedule.SystemRuntime;
 import java.time.Duration;
 import java.time.Instant;
@@ -115,9 +115,9 @@ class AgentRegistryUpdaterTest {
   }
 
   private void peers(RegionId... regions) {
-    listener.onViewMessage(
-        new ViewMessage.PeerAddresses(NORTH, List.of(new AgentAddress(agent, false))));
-    listener.onViewMessage(new ViewMessage.PeerList(List.of(), List.of(), List.of(regions)));
+    listener.onSiteMessage(
+        new SiteMessage.PeerAddresses(NORTH, List.of(new AgentAddress(agent, false))));
+    listener.onSiteMessage(new SiteMessage.PeerList(List.of(), List.of(), List.of(regions)));
     refreshAfter(Duration.ofHours(1));
   }
 

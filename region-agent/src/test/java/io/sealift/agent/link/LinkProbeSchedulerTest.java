@@ -19,7 +19,7 @@ import io.sealift.protocol.message.LinkProbeResult;
 import io.sealift.protocol.message.StoreIdentity;
 import io.sealift.protocol.message.StoreStatus;
 import io.sealift.protocol.message.UntrustedText;
-import io.sealift.protocol.view.ViewMessage;
+import io.sealift.protocol.view.SiteMessage;
 import io.sealift.runtime.schedule.SystemRuntime;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -170,7 +170,7 @@ class LinkProbeSchedulerTest {
 
   private LinkProbeScheduler withNorthAsPeer(RegionId... used) {
     LinkProbeScheduler probes = amongThirty();
-    probes.onMessage(new ViewMessage.PeerList(List.of(NORTH), List.of(used), List.of()));
+    probes.onMessage(new SiteMessage.PeerList(List.of(NORTH), List.of(used), List.of()));
     return probes;
   }
 
@@ -247,7 +247,7 @@ class LinkProbeSchedulerTest {
     }
     assertThat(reports).isEqualTo(2);
 
-    probes.onMessage(new ViewMessage.PeerList(List.of(NORTH), List.of(NORTH), List.of()));
+    probes.onMessage(new SiteMessage.PeerList(List.of(NORTH), List.of(NORTH), List.of()));
     run(probes, 60, true);
     assertThat(reports).isEqualTo(3);
   }

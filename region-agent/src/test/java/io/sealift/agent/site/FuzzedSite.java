@@ -10,6 +10,7 @@ import io.sealift.protocol.view.HostAccessKey;
 import io.sealift.protocol.view.HostAccessKeyProof;
 import io.sealift.protocol.view.HostApi;
 import io.sealift.protocol.view.SignedImage;
+import io.sealift.protocol.view.SiteMessage;
 import io.sealift.protocol.view.ViewMessage;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -38,7 +39,7 @@ public final class FuzzedSite {
     return authorizer;
   }
 
-  public static List<ViewMessage> validMessages() {
+  public static List<SiteMessage> validMessages() {
     return List.of(PAGE, TestViews.head(2, Optional.of(60L), PAGE));
   }
 
@@ -47,11 +48,11 @@ public final class FuzzedSite {
   }
 
   /** Assembles a view with this page or head, and looks up the images of each access key. */
-  public static Optional<?> assemble(ViewMessage message) {
+  public static Optional<?> assemble(SiteMessage message) {
     return view(message);
   }
 
-  private static Optional<SiteView> view(ViewMessage message) {
+  private static Optional<SiteView> view(SiteMessage message) {
     ViewMessage.ViewPage page = message instanceof ViewMessage.ViewPage given ? given : PAGE;
     SiteViewAssembler assembler = new SiteViewAssembler();
     assembler.add(page);

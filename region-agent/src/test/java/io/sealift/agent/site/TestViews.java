@@ -20,7 +20,7 @@ import io.sealift.protocol.view.HostAccessKey;
 import io.sealift.protocol.view.HostAccessKeyProof;
 import io.sealift.protocol.view.SignedImage;
 import io.sealift.protocol.view.SiteImage;
-import io.sealift.protocol.view.ViewMessage;
+import io.sealift.protocol.view.SiteMessage;
 import io.sealift.protocol.view.ViewMessage.ImageWithReaders;
 import io.sealift.protocol.view.ViewMessage.ViewHead;
 import io.sealift.protocol.view.ViewMessage.ViewPage;
@@ -106,9 +106,9 @@ public final class TestViews {
         maxOffline);
   }
 
-  public static void send(RecordHandler listener, ViewMessage... messages) {
-    for (ViewMessage message : messages) {
-      byte[] value = JsonMessageCodec.of(ViewMessage.class).encode(message);
+  public static void send(RecordHandler listener, SiteMessage... messages) {
+    for (SiteMessage message : messages) {
+      byte[] value = JsonMessageCodec.of(SiteMessage.class).encode(message);
       listener.handle(new ConsumerRecord<>("views", 0, 0, message.key(), value));
     }
   }

@@ -2,11 +2,11 @@ package io.sealift.cli.command.backup;
 
 import io.sealift.cli.argument.RecoveryKeyOption;
 import io.sealift.cli.command.ClientCommand;
-import io.sealift.cli.command.CommandErrorHandler;
 import io.sealift.client.ApiClient;
 import io.sealift.client.BackupDownloader;
 import io.sealift.client.NoCoordinatorException;
 import io.sealift.client.RestFailure;
+import io.sealift.client.failure.FailureClassifier;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.QuantityFormat;
 import io.sealift.model.RegionId;
@@ -113,7 +113,7 @@ public final class BackupCheckCommand extends ClientCommand {
           || (e instanceof RestFailure response && !response.isFinalRefusal())) {
         throw e;
       }
-      failure = Optional.of(CommandErrorHandler.message(e));
+      failure = Optional.of(FailureClassifier.message(e));
     }
     return new Checked(machine.region(), lastBackup.map(BackupFileJson::storedAt), failure);
   }

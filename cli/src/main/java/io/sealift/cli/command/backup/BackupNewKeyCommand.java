@@ -2,10 +2,10 @@ package io.sealift.cli.command.backup;
 
 import io.sealift.cli.argument.RecoveryKeyOption;
 import io.sealift.cli.command.ClientCommand;
-import io.sealift.cli.command.CommandErrorHandler;
 import io.sealift.cli.terminal.SecretOutput;
 import io.sealift.client.ApiClient;
 import io.sealift.client.BackupDownloader;
+import io.sealift.client.failure.FailureClassifier;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.protocol.api.BackupApi;
 import io.sealift.protocol.api.Remedy;
@@ -74,7 +74,7 @@ public final class BackupNewKeyCommand extends ClientCommand {
           new BackupApi.NewRecoveryKey(keys, newKey.headOfficeSigner()));
     } catch (IOException e) {
       throw CommandFailure.failed(
-              "the cluster may not have taken this key: " + CommandErrorHandler.message(e), e)
+              "the cluster may not have taken this key: " + FailureClassifier.message(e), e)
           .with(Remedy.of("to find out", "backup check", "--recovery-key", "KEYFILE"));
     }
     printNote(

@@ -2,7 +2,6 @@ package io.sealift.cli.command.catalog;
 
 import io.sealift.cli.argument.RegionResolver;
 import io.sealift.cli.command.ClientCommand;
-import io.sealift.cli.command.JobWatcher;
 import io.sealift.client.ApiClient;
 import io.sealift.client.ImageNames;
 import io.sealift.client.RestFailure;
@@ -120,7 +119,7 @@ public final class ResourceListCommand extends ClientCommand {
       // The archive rejects requests while it is busy. Use a longer retry timeout, so that the
       // pages fetched so far are not wasted.
       JobsJson allJobs =
-          fetchRemainingPages(client.withTimeout(JobWatcher.TIMEOUT), filter, firstPage);
+          fetchRemainingPages(client.withTimeout(ApiClient.JOB_TIMEOUT), filter, firstPage);
       response = definition.route().responseType().cast(allJobs);
     }
     List<T> rows = definition.rows().apply(response);

@@ -1,6 +1,5 @@
 package io.sealift.cli.command.image;
 
-import io.sealift.cli.command.JobWatcher;
 import io.sealift.client.ApiClient;
 import io.sealift.model.AccountId;
 import io.sealift.protocol.api.AccountApi;
@@ -21,7 +20,7 @@ record ClusterAndAccount(URI endpoint, AccountId accountId) {
   static ClusterAndAccount announce(ApiClient client, String source, Consumer<String> messages)
       throws IOException, InterruptedException {
     AccountId account =
-        client.withTimeout(JobWatcher.TIMEOUT).call(AccountApi.GET_SESSION).accountId();
+        client.withTimeout(ApiClient.JOB_TIMEOUT).call(AccountApi.GET_SESSION).accountId();
     ClusterAndAccount cluster = new ClusterAndAccount(client.endpoint(), account);
     messages.accept(cluster.line(source));
     return cluster;

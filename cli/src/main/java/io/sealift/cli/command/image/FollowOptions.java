@@ -16,8 +16,6 @@ import io.sealift.runtime.privilege.RootPathChecks;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -276,42 +274,5 @@ final class FollowOptions {
     return kind().orElse(config.kind()).equals(config.kind())
         && (name == null || name.equals(config.name()))
         && (region == null || region.equals(config.region().value()));
-  }
-
-  /**
-   * Returns the arguments for a suggested {@code image follow} command: those that select this
-   * configuration, followed by {@code option}, such as {@code --stop}.
-   */
-  static Object[] identifyingArgumentsWith(ImageFollowConfig config, String option) {
-    return Stream.concat(identifyingArguments(config).stream(), Stream.of(option)).toArray();
-  }
-
-  /**
-   * Returns the {@code image follow} arguments that identify a {@link ImageFollowConfig}: image,
-   * region, template name and destination.
-   */
-  static List<String> identifyingArguments(ImageFollowConfig config) {
-    return arguments(config).subList(0, config.pattern().isPresent() ? 3 : 4);
-  }
-
-  /**
-   * Returns the {@code image follow} arguments that reproduce all settings of a {@link
-   * ImageFollowConfig}.
-   */
-  static List<String> arguments(ImageFollowConfig config) {
-    List<String> arguments =
-        new ArrayList<>(List.of(config.image(), "--region=" + config.region()));
-    if (config.pattern().isEmpty()) {
-      arguments.add("--as=" + config.name());
-    }
-    arguments.addAll(
-        config.kind().equals(ImageFollowConfig.RUN)
-            ? List.of("--run=" + config.place())
-            : List.of("--into=" + config.destination(), "--keep=" + config.keep()));
-    config.bus().ifPresent(diskBus -> arguments.add("--bus=" + diskBus.word()));
-    config.reserveBytes().ifPresent(bytes -> arguments.add("--disk-reserve=" + bytes));
-    config.trust().ifPresent(file -> arguments.add("--trust=" + file));
-    config.settings().forEach((key, value) -> arguments.add("--set=%s=%s".formatted(key, value)));
-    return arguments;
   }
 }

@@ -2,6 +2,8 @@ package io.sealift.cli.command.image;
 
 import io.sealift.cli.terminal.CommandOutput;
 import io.sealift.client.ApiJson;
+import io.sealift.client.follow.FollowPaths;
+import io.sealift.client.follow.FollowedName;
 import io.sealift.client.follow.ImageFollowConfig;
 import io.sealift.client.follow.LastFollowResult;
 import io.sealift.client.follow.PatternState;

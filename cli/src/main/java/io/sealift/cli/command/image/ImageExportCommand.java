@@ -7,7 +7,6 @@ import io.sealift.cli.argument.ResourceResolver;
 import io.sealift.cli.argument.TransferModeOption;
 import io.sealift.cli.argument.TrustedPublishersOption;
 import io.sealift.cli.command.ClientCommand;
-import io.sealift.cli.command.JobWatcher;
 import io.sealift.client.ApiClient;
 import io.sealift.client.ImageNames;
 import io.sealift.client.disk.BlockDeviceWriter;
@@ -15,19 +14,16 @@ import io.sealift.client.disk.LocalFileException;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ProgressDisplay;
 import io.sealift.client.report.QuantityFormat;
-import io.sealift.client.report.UserMessages;
 import io.sealift.client.site.SiteRequestRouter;
 import io.sealift.client.transfer.DiskDownload;
 import io.sealift.client.transfer.DownloadSourceSelector;
 import io.sealift.client.transfer.PartialExportFile;
+import io.sealift.client.transfer.TransferProgressPrinter;
 import io.sealift.client.transfer.TransferRefusedException;
 import io.sealift.model.ImageId;
 import io.sealift.model.RegionId;
 import io.sealift.model.digest.ImageDigest;
 import io.sealift.protocol.api.ImageJson;
-import io.sealift.protocol.api.ImageStatus;
-import io.sealift.protocol.api.TransferApi;
-import io.sealift.protocol.api.TransferApi.DownloadJson;
 import io.sealift.protocol.api.VersionApi.ImageFound;
 import io.sealift.runtime.file.SidecarPath;
 import java.io.FileDescriptor;
@@ -108,8 +104,8 @@ public final class ImageExportCommand extends ClientCommand {
     ImageJson resolvedImage = lookup.image();
     verifier.require(image.name(), sites.account(), resolvedImage);
     DiskDownload.DownloadSettings settings =
-        downloadSettings(
-            sites, resolvedImage, isStream ? 1 : connections.count, transfer, messages());
+        DownloadSourceSelector.downloadSettings(
+            sites, resolvedImage, isStream ? 1 : connections.count, transfer.chosen(), messages());
     List<DiskDownload> downloads = chooseDisks(settings, resolvedImage.imageId().value(), kind);
     ClusterAndAccount cluster =
         new ClusterAndAccount(client.endpoint(), sites.session().accountId());
@@ -139,37 +135,6 @@ public final class ImageExportCommand extends ClientCommand {
                       : QuantityFormat.bytes(received),
                   ImageNames.version(resolvedImage)));
     }
-  }
-
-  static DiskDownload.DownloadSettings downloadSettings(
-      SiteRequestRouter sites,
-      ImageJson resolvedImage,
-      int connectionCount,
-      TransferModeOption transfer,
-      UserMessages messages)
-      throws IOException, InterruptedException, CommandFailure {
-
-    DownloadSourceSelector sourceSelector =
-        new DownloadSourceSelector(
-            sites,
-            resolvedImage,
-            () -> sites.client().call(TransferApi.DOWNLOAD_IMAGE.of(resolvedImage.imageId())),
-            messages::warn);
-    if (resolvedImage.status() != ImageStatus.AVAILABLE) {
-      sourceSelector.preferHeadOffice();
-    }
-    DownloadJson response = sourceSelector.fetchOffer();
-    if (!response.region().equals(resolvedImage.region())) {
-      messages.accept(
-          "reading from region %s, because region %s had wrong data"
-              .formatted(response.region(), resolvedImage.region()));
-    }
-    return new DiskDownload.DownloadSettings(
-        sourceSelector.toPermit(response),
-        sourceSelector,
-        connectionCount,
-        JobWatcher.TIMEOUT,
-        transfer.requireAllowedBy(response.transfer()));
   }
 
   private List<DiskDownload> chooseDisks(

@@ -2,14 +2,22 @@ package io.sealift.cli.command.image;
 
 import io.sealift.cli.argument.RegionResolver;
 import io.sealift.cli.command.ClientCommand;
-import io.sealift.cli.command.image.ImageFollowUpdater.Host;
 import io.sealift.client.ApiClient;
 import io.sealift.client.ClientSettings;
 import io.sealift.client.RestFailure;
+import io.sealift.client.follow.CachedSiteCatalog;
+import io.sealift.client.follow.FollowEntryRemover;
+import io.sealift.client.follow.FollowPaths;
+import io.sealift.client.follow.FollowSession;
+import io.sealift.client.follow.FollowWatcher;
+import io.sealift.client.follow.FollowedName;
 import io.sealift.client.follow.HostCommandRunner;
 import io.sealift.client.follow.ImageFollowConfig;
+import io.sealift.client.follow.ImageFollowUpdater;
+import io.sealift.client.follow.ImageFollowUpdater.Host;
 import io.sealift.client.follow.ImagePattern;
 import io.sealift.client.follow.LastFollowResult;
+import io.sealift.client.follow.PatternPass;
 import io.sealift.client.follow.SystemdFollowTimers;
 import io.sealift.client.follow.SystemdFollowTimers.Saved;
 import io.sealift.client.follow.TemplateDiskCache;
@@ -190,8 +198,7 @@ public final class ImageFollowCommand extends ClientCommand {
       saved =
           SystemdFollowTimers.entriesFor(image).stream()
               .filter(existing ->
-                  FollowOptions.identifyingArguments(existing)
-                      .equals(FollowOptions.identifyingArguments(requested)))
+                  existing.identifyingArguments().equals(requested.identifyingArguments()))
               .findAny();
       if (saved.isEmpty()) {
         return requested;
@@ -397,8 +404,7 @@ public final class ImageFollowCommand extends ClientCommand {
   }
 
   private static Remedy stopRemedy(String purpose, ImageFollowConfig config) {
-    return Remedy.of(
-        purpose, "image follow", FollowOptions.identifyingArgumentsWith(config, "--stop"));
+    return Remedy.of(purpose, "image follow", config.identifyingArgumentsWith("--stop"));
   }
 
   private void installTimer(ApiClient client, ImageFollowConfig config, HostCommandRunner runner)
@@ -406,7 +412,7 @@ public final class ImageFollowCommand extends ClientCommand {
     List<String> command =
         new ArrayList<>(
             List.of(runner.findProgram(hints().programName()).toString(), "image", "follow"));
-    command.addAll(FollowOptions.arguments(config));
+    command.addAll(config.arguments());
     command.add("--once");
     // Refer to the saved login by name, so that the timer picks up a later 'sealift login'.
     boolean usesSavedLogin =
@@ -437,8 +443,7 @@ public final class ImageFollowCommand extends ClientCommand {
               Remedy.of(
                   "name one, for example",
                   "image follow",
-                  FollowOptions.identifyingArgumentsWith(
-                      matches.get(0), stop ? "--stop" : "--once")));
+                  matches.get(0).identifyingArgumentsWith(stop ? "--stop" : "--once")));
     }
     return matches.stream().findFirst();
   }

@@ -17,6 +17,7 @@ import io.sealift.client.report.ProgressDisplay;
 import io.sealift.client.report.QuantityFormat;
 import io.sealift.client.transfer.HashedDisk;
 import io.sealift.client.transfer.ImageUpload;
+import io.sealift.client.transfer.TransferProgressPrinter;
 import io.sealift.client.transfer.TransferRefusedException;
 import io.sealift.client.trust.PublisherSigningKey;
 import io.sealift.model.ImageId;
@@ -322,7 +323,8 @@ public final class ImageImportCommand extends AbstractJobWatchingCommand {
         ClusterAndAccount.announce(client, describeClusterSource(), this::printNote);
     long startNanos = System.nanoTime();
     ImageUpload upload =
-        new ImageUpload(disks, connections.count, JobWatcher.TIMEOUT, options.transfer(response));
+        new ImageUpload(
+            disks, connections.count, ApiClient.JOB_TIMEOUT, options.transfer(response));
     JobJson job =
         runToEnd(
             new ImportJobRunner(client, response.jobId().orElseThrow().value(), hints()),

@@ -4,13 +4,13 @@ import io.sealift.blocks.transfer.NativeLibraries;
 import io.sealift.cli.argument.ReadableImageLookup;
 import io.sealift.cli.argument.RegionResolver;
 import io.sealift.cli.command.ClientCommand;
-import io.sealift.cli.command.CommandErrorHandler;
 import io.sealift.cli.command.UsageHintProvider;
 import io.sealift.cli.terminal.PackageUpgradeDetector;
 import io.sealift.cli.terminal.SystemdNotifier;
 import io.sealift.client.ApiClient;
 import io.sealift.client.ImageNames;
 import io.sealift.client.RestFailure;
+import io.sealift.client.failure.FailureClassifier;
 import io.sealift.client.nbd.NbdAddress;
 import io.sealift.client.nbd.NbdServer;
 import io.sealift.client.remote.RemoteImagePool;
@@ -150,7 +150,7 @@ public final class ImageServeCommand extends ClientCommand implements UsageHintP
         if (RestFailure.isFinalRefusal(e)) {
           throw e;
         }
-        String line = "waiting to start: " + CommandErrorHandler.message(e);
+        String line = "waiting to start: " + FailureClassifier.message(e);
         if (!line.equals(previousLine)) {
           warn(line);
           SystemdNotifier.status(line);

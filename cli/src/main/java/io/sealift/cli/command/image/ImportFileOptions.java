@@ -14,6 +14,7 @@ import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ProgressDisplay;
 import io.sealift.client.report.UserMessages;
 import io.sealift.client.transfer.HashedDisk;
+import io.sealift.client.transfer.TransferProgressPrinter;
 import io.sealift.model.SnapshotGeometry;
 import io.sealift.net.dial.WebUrl;
 import java.io.IOException;

@@ -28,7 +28,7 @@ final class ImportJobRunner {
 
   ImportJobRunner(ApiClient client, String jobId, CommandHintFormatter hints) {
     this.hints = hints;
-    this.client = client.withTimeout(JobWatcher.TIMEOUT);
+    this.client = client.withTimeout(ApiClient.JOB_TIMEOUT);
     this.jobId = jobId;
   }
 

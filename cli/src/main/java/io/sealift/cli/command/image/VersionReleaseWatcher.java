@@ -1,6 +1,5 @@
 package io.sealift.cli.command.image;
 
-import io.sealift.cli.command.JobWatcher;
 import io.sealift.cli.command.version.ApprovalNotes;
 import io.sealift.cli.terminal.CommandHintFormatter;
 import io.sealift.cli.terminal.RegionProgress;
@@ -63,7 +62,8 @@ record VersionReleaseWatcher(
     while (true) {
       List<NameJson> names;
       try {
-        names = client.withTimeout(JobWatcher.TIMEOUT).call(VersionApi.LIST_NAMES, filter).names();
+        names =
+            client.withTimeout(ApiClient.JOB_TIMEOUT).call(VersionApi.LIST_NAMES, filter).names();
       } catch (RestFailure e) {
         if (!e.isUnknownQuery() || filter.equals(byName.versions(FALLBACK_VERSION_COUNT))) {
           throw e;

@@ -1,9 +1,9 @@
 package io.sealift.cli.command.vm;
 
-import io.sealift.cli.command.CommandErrorHandler;
 import io.sealift.client.ImageNames;
 import io.sealift.client.disk.BlockDeviceWriter;
 import io.sealift.client.disk.LocalFileException;
+import io.sealift.client.failure.FailureClassifier;
 import io.sealift.client.format.Qcow2FileWriter;
 import io.sealift.client.layout.Qcow2Layout;
 import io.sealift.client.nbd.NbdAddress;
@@ -142,7 +142,7 @@ record BackingFile(NbdAddress export, long sizeBytes) {
           ? Optional.empty()
           : Optional.of("it has another disk");
     } catch (IOException e) {
-      return Optional.of(CommandErrorHandler.message(e));
+      return Optional.of(FailureClassifier.message(e));
     }
   }
 }

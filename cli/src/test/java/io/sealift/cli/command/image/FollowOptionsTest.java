@@ -55,7 +55,7 @@ final class FollowOptionsTest {
             "--keep=4",
             "--as=base",
             "--set=net0=e1000,bridge=b");
-    List<String> words = FollowOptions.arguments(typed);
+    List<String> words = typed.arguments();
 
     assertThat(parse(words.subList(1, words.size()))).isEqualTo(typed);
   }

@@ -14,7 +14,7 @@ import io.sealift.net.kafka.KafkaSettings;
 import io.sealift.net.kafka.Topics;
 import io.sealift.protocol.message.JsonMessageCodec;
 import io.sealift.protocol.view.SignedImage;
-import io.sealift.protocol.view.ViewMessage;
+import io.sealift.protocol.view.SiteMessage;
 import io.sealift.protocol.view.ViewMessage.ImageWithReaders;
 import io.sealift.protocol.view.ViewMessage.ViewHead;
 import io.sealift.protocol.view.ViewMessage.ViewPage;
@@ -63,7 +63,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @RequiresPrograms("qemu-img")
 class HostileOfficeIT {
-  private static final JsonMessageCodec<ViewMessage> VIEWS = JsonMessageCodec.of(ViewMessage.class);
+  private static final JsonMessageCodec<SiteMessage> VIEWS = JsonMessageCodec.of(SiteMessage.class);
   private static final String TOPIC = Topics.DEFAULT.views(new RegionId(SOUTH));
 
   private final Path work;
@@ -74,7 +74,7 @@ class HostileOfficeIT {
   private final Path backdoor;
   private final String trust;
   private final String digest;
-  private final List<ViewMessage> honestView = new ArrayList<>();
+  private final List<SiteMessage> honestView = new ArrayList<>();
   private int forgeries;
 
   HostileOfficeIT(@TempDir Path work) throws Exception {
@@ -212,7 +212,7 @@ class HostileOfficeIT {
     SignedImage signed =
         new SignedImage(forged.toString(), signer.sign("sealift/1/site-image", forged.toString()));
     Map<Integer, String> ids = new TreeMap<>();
-    List<ViewMessage> view = new ArrayList<>();
+    List<SiteMessage> view = new ArrayList<>();
     for (ViewPage page : pages) {
       List<ImageWithReaders> images =
           page.images().stream()
@@ -230,7 +230,7 @@ class HostileOfficeIT {
             KafkaSettings.of(cluster.kafkaServers()).producer(),
             new StringSerializer(),
             new ByteArraySerializer())) {
-      for (ViewMessage message : view) {
+      for (SiteMessage message : view) {
         producer.send(new ProducerRecord<>(TOPIC, message.key(), VIEWS.encode(message))).get();
       }
     }

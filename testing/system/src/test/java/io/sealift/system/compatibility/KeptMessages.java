@@ -12,7 +12,7 @@ import io.sealift.protocol.message.JsonMessageCodec;
 import io.sealift.protocol.message.MessageFormatException;
 import io.sealift.protocol.message.ReportMessage;
 import io.sealift.protocol.message.TaskMessage;
-import io.sealift.protocol.view.ViewMessage;
+import io.sealift.protocol.view.SiteMessage;
 import io.sealift.runtime.json.StrictJson;
 import io.sealift.system.cluster.FileTree;
 import io.sealift.system.fuzz.PeerSamples;
@@ -33,7 +33,7 @@ final class KeptMessages {
           "report", ReportMessage.class,
           "directive", DirectiveMessage.class,
           "agent", AgentMessage.class,
-          "view", ViewMessage.class,
+          "view", SiteMessage.class,
           "copy-request", CopyRequest.class,
           "job-event", JobEventMessage.class,
           "journal", Entity.class);

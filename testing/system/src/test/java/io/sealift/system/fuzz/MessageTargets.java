@@ -21,7 +21,7 @@ import io.sealift.protocol.message.MessageFormatException;
 import io.sealift.protocol.message.ReportMessage;
 import io.sealift.protocol.message.SerializedCatalogEntry;
 import io.sealift.protocol.message.TextSanitizer;
-import io.sealift.protocol.view.ViewMessage;
+import io.sealift.protocol.view.SiteMessage;
 import io.sealift.runtime.json.StrictJson;
 import io.sealift.security.authority.CertificateAuthority;
 import io.sealift.security.authority.JoinToken;
@@ -64,7 +64,7 @@ final class MessageTargets {
         FuzzTarget.of(
             "view",
             MessageTargets::viewSeeds,
-            input -> FuzzedSite.assemble(message(ViewMessage.class, input)),
+            input -> FuzzedSite.assemble(message(SiteMessage.class, input)),
             MessageFormatException.class),
         FuzzTarget.of(
             "catalog-entry",
@@ -98,8 +98,8 @@ final class MessageTargets {
 
   private static List<byte[]> viewSeeds() throws IOException {
     return Stream.concat(
-            FuzzedSite.validMessages().stream().map(JsonMessageCodec.of(ViewMessage.class)::encode),
-            Seeds.golden(ViewMessage.class).stream())
+            FuzzedSite.validMessages().stream().map(JsonMessageCodec.of(SiteMessage.class)::encode),
+            Seeds.golden(SiteMessage.class).stream())
         .toList();
   }
 

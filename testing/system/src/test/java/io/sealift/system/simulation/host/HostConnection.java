@@ -1,7 +1,7 @@
 package io.sealift.system.simulation.host;
 
-import io.sealift.cli.command.image.ImageFollowUpdater;
 import io.sealift.client.RestFailure;
+import io.sealift.client.follow.ImageFollowUpdater;
 import io.sealift.client.follow.TemplateDiskCache;
 import io.sealift.client.follow.TemplateSpec;
 import io.sealift.client.site.KnownSitesCache;

@@ -1,7 +1,7 @@
 package io.sealift.system.simulation.host;
 
-import io.sealift.cli.command.image.ImageFollowUpdater;
 import io.sealift.client.follow.ImageFollowConfig;
+import io.sealift.client.follow.ImageFollowUpdater;
 import io.sealift.client.follow.OutdatedVersionException;
 import io.sealift.client.follow.RollbackGuard;
 import io.sealift.client.follow.TemplateDiskCache;
