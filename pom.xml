@@ -86,7 +86,6 @@
     <okhttp.version>5.5.1</okhttp.version>
     <okio.version>3.19.0</okio.version>
     <picocli.version>4.7.7</picocli.version>
-    <jna.version>5.19.1</jna.version>
     <record-builder.version>53</record-builder.version>
     <scala.version>2.13.18</scala.version>
     <slf4j.version>2.0.20</slf4j.version>
@@ -382,11 +381,6 @@
         <groupId>info.picocli</groupId>
         <artifactId>picocli</artifactId>
         <version>${picocli.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>net.java.dev.jna</groupId>
-        <artifactId>jna</artifactId>
-        <version>${jna.version}</version>
       </dependency>
       <dependency>
         <groupId>io.soabase.record-builder</groupId>

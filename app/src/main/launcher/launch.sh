@@ -106,9 +106,7 @@ java_options() {
       options+=(-Xmx384m -Xmn32m "${collector[@]}" -XX:CompileThresholdScaling=4)
       options+=(-XX:Tier4InvocationThreshold=60000 -XX:Tier4CompileThreshold=60000)
       # They print their errors themselves, and to start the log takes as long as a short command.
-      options+=(-Dslf4j.provider=org.slf4j.helpers.NOP_FallbackServiceProvider -Dslf4j.internal.verbosity=WARN)
-      # Otherwise JNA runs ldconfig, to search libraries that nothing needs.
-      options+=(-Djna.platform.library.path=) ;;
+      options+=(-Dslf4j.provider=org.slf4j.helpers.NOP_FallbackServiceProvider -Dslf4j.internal.verbosity=WARN) ;;
     *)
       # These commands end before the second compiler's work would pay, and most of the first one's.
       options+=(-Xmx384m "${collector[@]}" -XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=4)
@@ -125,11 +123,9 @@ java_options() {
   if [ "$temporary" != /tmp ]; then options+=(-Djava.io.tmpdir="$temporary"); fi
   # Reading must work on a machine whose disk is read-only or full. Imports would fill the memory with their files.
   case "${1-} ${2-}" in
-    "region-agent "* | "image export" | "image serve" | "disk "* | "doctor "*)
+    "region-agent "* | "image export" | "image serve" | "disk "*)
       if [[ $chosen != *java.io.tmpdir* ]] && ! has_room "$temporary" && has_room /dev/shm; then
-        options+=(-Djna.tmpdir=/dev/shm)
-        # The doctor must still see the fault of /tmp.
-        [ "$1" = doctor ] || options+=(-Djava.io.tmpdir=/dev/shm)
+        options+=(-Djava.io.tmpdir=/dev/shm)
       fi ;;
   esac
   # These commands act as the services' user for a while, who could replace native code that is unpacked meanwhile. In a
@@ -155,7 +151,7 @@ java_options() {
 # services, which takes a fifth of a short command's time. So commands that only call a cluster have the few jars that
 # they need. The archive fits all class paths that begin with these jars.
 class_path() {
-  local IFS=: jars=("$library"/{sealift,picocli,jackson,slf4j,logback,jna,bcprov,okhttp,okio,kotlin,commons-io}-*.jar)
+  local IFS=: jars=("$library"/{sealift,picocli,jackson,slf4j,logback,bcprov,okhttp,okio,kotlin,commons-io}-*.jar)
   case "${1-}" in
     image | disk | job | operation | snapshot | key | status | region | agent | account | notify | resource-group | \
       context | login | version)

@@ -36,12 +36,7 @@ public final class Sealift {
     KafkaIpVersion.apply(List.of(arguments));
     // Skip the slow password hashing for key stores, which TLS clients keep only in memory.
     System.setProperty("keystore.pkcs12.keyPbeIterationCount", "1");
-    // Keep JNA from unpacking into XDG_CACHE_HOME, which may be another user's after sudo -E.
-    // Without a user entry, Java's home is "?", which JNA would create in the working directory.
     Path home = Path.of(System.getProperty("user.home"));
-    if (System.getenv("XDG_CACHE_HOME") != null || !home.isAbsolute()) {
-      System.getProperties().putIfAbsent("jna.tmpdir", System.getProperty("java.io.tmpdir"));
-    }
     String tempDirectory = System.getProperty("sealift.private.tmpdir");
     if (tempDirectory != null) {
       // Register the directory first: deleteOnExit runs in reverse, so its files go before it.

@@ -18,6 +18,7 @@ import io.sealift.protocol.api.ErrorJson;
 import io.sealift.protocol.api.ListFilter;
 import io.sealift.protocol.api.RefusalReason;
 import io.sealift.protocol.api.Remedy;
+import io.sealift.runtime.config.Loopback;
 import io.sealift.runtime.schedule.Backoff;
 import io.sealift.runtime.schedule.RetryLoop;
 import io.sealift.runtime.schedule.SystemRuntime;
@@ -402,7 +403,7 @@ public final class ApiClient {
     if (outage.isReached()) {
       return unreachableFailure("no connection", cause);
     }
-    boolean isLocal = Urls.host(endpoint()).matches("localhost|127\\.[0-9.]+|\\[::1]");
+    boolean isLocal = Loopback.isLoopback(Urls.host(endpoint()));
     if (callbacks.isStopped().getAsBoolean() || (isLocal && socketFactory.isEmpty())) {
       return new NoCoordinatorException(
           "no cluster answers at " + endpoint(),

@@ -27,6 +27,7 @@ import io.sealift.protocol.message.Endpoint;
 import io.sealift.protocol.message.UntrustedText;
 import io.sealift.runtime.config.ConfigException;
 import io.sealift.runtime.config.ConfigValues;
+import io.sealift.runtime.config.Loopback;
 import io.sealift.runtime.telemetry.MetricNames;
 import io.sealift.security.authority.RoleCertificateFiles;
 import io.sealift.security.tls.CertificateFiles;
@@ -188,7 +189,7 @@ final class RoleChecks {
     checkDisk(Role.KAFKA, broker.dataDirectory(), 0);
     checkCertificate(
         broker.certificateDirectory().resolve(RoleCertificateFiles.KEY_AND_CERTIFICATE));
-    String host = broker.host().startsWith("127.") ? broker.host() : "localhost";
+    String host = Loopback.isLoopback(broker.host()) ? broker.host() : "localhost";
     isKafkaDown =
         !isTrial
             && !checkRunning(

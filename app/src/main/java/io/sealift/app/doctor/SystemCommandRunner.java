@@ -8,24 +8,20 @@ import io.sealift.runtime.privilege.EffectiveUser;
 import io.sealift.runtime.privilege.ServiceUser;
 import io.sealift.runtime.privilege.Subprocesses;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Runs system programs such as systemctl and journalctl. A missing program is no error, because
  * {@code sealift doctor} must also work on machines without systemd.
  */
 final class SystemCommandRunner {
-  private static final int TIMEOUT_SECONDS = 10;
-  private static final int MAX_OUTPUT_BYTES = 1 << 20;
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
   private static final String ERROR_PREFIX = "sealift: ";
 
@@ -38,16 +34,10 @@ final class SystemCommandRunner {
   /** Runs a command and returns its output, or an empty string if it cannot be run. */
   static String output(String... command) {
     try {
-      Process process =
-          EffectiveUser.asRoot(() ->
-              Subprocesses.systemTool(List.of(command))
-                  .redirectError(ProcessBuilder.Redirect.DISCARD)
-                  .start());
-      CompletableFuture.delayedExecutor(TIMEOUT_SECONDS, TimeUnit.SECONDS, Runnable::run)
-          .execute(process::destroyForcibly);
-      try (InputStream output = process.getInputStream()) {
-        return new String(output.readNBytes(MAX_OUTPUT_BYTES), StandardCharsets.UTF_8).strip();
-      }
+      ProcessBuilder program = Subprocesses.systemTool(List.of(command));
+      return EffectiveUser.asRoot(() -> Subprocesses.run(command[0], program, TIMEOUT))
+          .text()
+          .strip();
     } catch (IOException e) {
       return "";
     }

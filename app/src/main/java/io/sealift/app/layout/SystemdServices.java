@@ -13,7 +13,6 @@ import io.sealift.runtime.schedule.Backoff;
 import io.sealift.runtime.schedule.RetryLoop;
 import io.sealift.runtime.schedule.SystemRuntime;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -140,10 +139,7 @@ public record SystemdServices(MachineLayout layout) {
   }
 
   private static String property(String service, String name) throws IOException {
-    Process process =
-        Subprocesses.systemTool(List.of("systemctl", "show", "--value", "-p", name, service))
-            .start();
-    return new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
+    return Subprocesses.query("systemctl", "show", "--value", "-p", name, service);
   }
 
   /**
@@ -224,7 +220,7 @@ public record SystemdServices(MachineLayout layout) {
                 Stream.concat(Stream.of("systemctl", "--quiet"), Stream.of(arguments)).toList())
             .redirectOutput(ProcessBuilder.Redirect.DISCARD)
             .redirectError(ProcessBuilder.Redirect.INHERIT);
-    return EffectiveUser.asRoot(builder::start).waitFor() == 0;
+    return EffectiveUser.asRoot(() -> Subprocesses.run(builder)).exitCode() == 0;
   }
 
   /** Prints how to start the roles, and returns the commands. */

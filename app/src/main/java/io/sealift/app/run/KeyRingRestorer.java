@@ -14,6 +14,7 @@ import io.sealift.app.restore.part.BackupPartRestorer;
 import io.sealift.app.restore.part.RestoreContext;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.coordinator.backup.KeyRingBackupBundler;
+import io.sealift.model.Causes;
 import io.sealift.model.ClusterId;
 import io.sealift.model.RegionId;
 import io.sealift.operations.backup.BackupContents;
@@ -28,7 +29,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
@@ -88,7 +88,7 @@ public record KeyRingRestorer(
    * Whether the failure is an outage of Vault or S3, rather than a problem of the key ring itself.
    */
   public static boolean isOutage(IOException failure) {
-    return Stream.<Throwable>iterate(failure, Objects::nonNull, Throwable::getCause)
+    return Causes.of(failure)
         .anyMatch(cause -> cause instanceof KmsException kmsFailure && kmsFailure.isOutage());
   }
 

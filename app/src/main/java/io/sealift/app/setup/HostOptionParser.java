@@ -1,9 +1,9 @@
 package io.sealift.app.setup;
 
 import io.sealift.client.report.CommandFailure;
+import io.sealift.runtime.config.IpLiterals;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.UnknownHostException;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Map;
@@ -20,9 +20,6 @@ import java.util.regex.Pattern;
 public final class HostOptionParser {
   private static final Pattern HOST_NAME =
       Pattern.compile("(?![0-9.]+$)[A-Za-z0-9]([A-Za-z0-9._-]{0,251}[A-Za-z0-9])?");
-  private static final String OCTET = "(25[0-5]|2[0-4][0-9]|1[0-9]{2}|[1-9]?[0-9])";
-  private static final Pattern IPV4_ADDRESS = Pattern.compile(OCTET + "(\\." + OCTET + "){3}");
-  private static final Pattern IPV6_ADDRESS = Pattern.compile("[0-9a-fA-F]*:[0-9a-fA-F:.]*");
 
   private HostOptionParser() {}
 
@@ -59,18 +56,11 @@ public final class HostOptionParser {
    */
   public static String parseHost(String text, String roleName) throws CommandFailure {
     String host = text.replaceFirst("^\\[(.*:.*)]$", "$1");
-    if (HOST_NAME.matcher(host).matches() || IPV4_ADDRESS.matcher(host).matches()) {
-      return host;
-    }
-    if (IPV6_ADDRESS.matcher(host).matches()) {
-      try {
-        // Normalizes the IPv6 literal to the form used in certificates, without a DNS lookup.
-        return InetAddress.getByName(host).getHostAddress();
-      } catch (UnknownHostException e) {
-        throw notAHost(host, roleName);
-      }
-    }
-    throw notAHost(host, roleName);
+    return HOST_NAME.matcher(host).matches()
+        ? host
+        : IpLiterals.parse(text)
+            .map(InetAddress::getHostAddress)
+            .orElseThrow(() -> notAHost(host, roleName));
   }
 
   /**

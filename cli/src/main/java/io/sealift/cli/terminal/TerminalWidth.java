@@ -3,7 +3,6 @@ package io.sealift.cli.terminal;
 import io.sealift.runtime.privilege.Subprocesses;
 import java.io.File;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.IntSupplier;
@@ -77,13 +76,9 @@ public final class TerminalWidth implements IntSupplier {
 
   private static int read() {
     try {
-      Process stty =
-          Subprocesses.systemTool(List.of("stty", "size"))
-              .redirectInput(new File("/dev/tty"))
-              .redirectError(ProcessBuilder.Redirect.DISCARD)
-              .start();
-      String size = new String(stty.getInputStream().readAllBytes(), StandardCharsets.US_ASCII);
-      return parse(size);
+      ProcessBuilder stty =
+          Subprocesses.systemTool(List.of("stty", "size")).redirectInput(new File("/dev/tty"));
+      return parse(Subprocesses.run("stty", stty, Duration.ofSeconds(10)).text());
     } catch (IOException e) {
       return DEFAULT_COLUMNS; // There is no terminal, or no stty.
     }

@@ -1,6 +1,7 @@
 package io.sealift.client.disk;
 
-import com.sun.jna.LastErrorException;
+import io.sealift.runtime.libc.ErrnoException;
+import io.sealift.runtime.libc.Libc;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -44,9 +45,9 @@ public final class BlockDeviceWriter implements AutoCloseable {
     FileChannel channel = FileChannel.open(path, StandardOpenOption.READ, StandardOpenOption.WRITE);
     try {
       return new BlockDeviceWriter(path, openExclusively(path), channel);
-    } catch (LastErrorException | LinkageError e) {
+    } catch (ErrnoException | LinkageError e) {
       channel.close();
-      throw e instanceof LastErrorException error && error.getErrorCode() == EBUSY
+      throw e instanceof ErrnoException error && error.errno() == EBUSY
           ? new LocalFileException.InUse(
               "%s is mounted or in use; release it, or choose another output".formatted(path))
           : new LocalFileException(
@@ -55,12 +56,12 @@ public final class BlockDeviceWriter implements AutoCloseable {
   }
 
   private static int openExclusively(Path path) {
-    int descriptor = Libc.open(path.toString(), READ_WRITE_EXCLUSIVE | Libc.CLOSE_ON_EXEC);
+    int descriptor = Libc.call("open", path, READ_WRITE_EXCLUSIVE | Libc.CLOSE_ON_EXEC);
     try {
       QemuImageLock.acquire(descriptor);
       return descriptor;
-    } catch (LastErrorException e) {
-      Libc.close(descriptor);
+    } catch (ErrnoException e) {
+      Libc.call("close", descriptor);
       throw e;
     }
   }
@@ -108,9 +109,9 @@ public final class BlockDeviceWriter implements AutoCloseable {
     try {
       // Punching a hole is safe: it fails unless the device guarantees that the range reads as
       // zeros.
-      Libc.fallocate(descriptor, PUNCH_HOLE_KEEP_SIZE, start, end - start);
+      Libc.call("fallocate", descriptor, PUNCH_HOLE_KEEP_SIZE, start, end - start);
       return true;
-    } catch (LastErrorException e) {
+    } catch (ErrnoException e) {
       return false;
     }
   }
@@ -148,7 +149,7 @@ public final class BlockDeviceWriter implements AutoCloseable {
     try {
       channel.close();
     } finally {
-      Libc.close(descriptor);
+      Libc.call("close", descriptor);
     }
   }
 }

@@ -1,9 +1,9 @@
 package io.sealift.client.disk;
 
-import com.sun.jna.LastErrorException;
-import com.sun.jna.Platform;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.runtime.file.Directories;
+import io.sealift.runtime.libc.ErrnoException;
+import io.sealift.runtime.libc.Libc;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
@@ -76,7 +76,7 @@ public final class FilePermissionCopier {
       }
       // Skip the ACL if the mode's group bits are all zero: they act as the ACL's mask, so the ACL
       // would have no effect.
-      if ((mode(source) & GROUP_BITS) != 0 && Platform.isLinux()) {
+      if ((mode(source) & GROUP_BITS) != 0 && Libc.IS_LINUX) {
         copyAcl(source, target);
       }
       if (!targetAttributes.permissions().equals(sourceAttributes.permissions())) {
@@ -85,7 +85,7 @@ public final class FilePermissionCopier {
       if (ownerDiffers) {
         view.setOwner(sourceAttributes.owner());
       }
-    } catch (FileSystemException | LastErrorException | LinkageError e) {
+    } catch (FileSystemException | ErrnoException | LinkageError e) {
       throw CommandFailure.refused(
           "--output: cannot keep the owner (%s:%s) and rights of %s; run as root, or delete the file"
               .formatted(sourceAttributes.owner(), sourceAttributes.group(), source),
@@ -96,10 +96,10 @@ public final class FilePermissionCopier {
   private static void copyAcl(Path source, Path target) {
     byte[] acl = readAcl(source);
     if (acl.length > 0) {
-      Libc.lsetxattr(target.toString(), ACL_ATTRIBUTE, acl, acl.length, 0);
+      Libc.call("lsetxattr", target, ACL_ATTRIBUTE, acl, acl.length, 0);
     } else if (readAcl(target).length > 0) {
       // Removes the access list that the new file has inherited from its directory.
-      Libc.lremovexattr(target.toString(), ACL_ATTRIBUTE);
+      Libc.call("lremovexattr", target, ACL_ATTRIBUTE);
     }
   }
 
@@ -107,9 +107,9 @@ public final class FilePermissionCopier {
     byte[] acl = new byte[MAX_ACL_BYTES];
     try {
       return Arrays.copyOf(
-          acl, (int) Libc.lgetxattr(file.toString(), ACL_ATTRIBUTE, acl, acl.length));
-    } catch (LastErrorException e) {
-      if (e.getErrorCode() == ENODATA || e.getErrorCode() == EOPNOTSUPP) {
+          acl, (int) Libc.callLong("lgetxattr", file, ACL_ATTRIBUTE, acl, acl.length));
+    } catch (ErrnoException e) {
+      if (e.errno() == ENODATA || e.errno() == EOPNOTSUPP) {
         return new byte[0];
       }
       throw e;

@@ -1,7 +1,8 @@
 package io.sealift.client.disk;
 
-import com.sun.jna.LastErrorException;
 import io.sealift.client.format.DiskFileRange;
+import io.sealift.runtime.libc.ErrnoException;
+import io.sealift.runtime.libc.Libc;
 import java.io.File;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -22,7 +23,6 @@ import java.util.regex.Pattern;
  * Linux. Thread-safe.
  */
 public final class QemuImageLock {
-  private static final boolean IS_LINUX = System.getProperty("os.name", "").equals("Linux");
   private static final Range ANY_USE = new Range(100, 299);
 
   /** The file bytes that QEMU locks for the permissions "write", "write unchanged" and "resize". */
@@ -75,7 +75,7 @@ public final class QemuImageLock {
    * @throws LocalFileException.InUse if it is on a share that is mounted without locks
    */
   static void requireVisibleLocks(Path disk) throws IOException {
-    if (IS_LINUX && mountOf(disk).filter(QemuImageLock::hidesLocks).isPresent()) {
+    if (Libc.IS_LINUX && mountOf(disk).filter(QemuImageLock::hidesLocks).isPresent()) {
       throw new LocalFileException.InUse(
           "%s is on a share without locks, so a VM on another machine may be using it; if none does, delete the file first"
               .formatted(disk));
@@ -99,7 +99,7 @@ public final class QemuImageLock {
   }
 
   private static boolean isLocked(Path disk, Range range) throws IOException {
-    if (!IS_LINUX
+    if (!Libc.IS_LINUX
         || !Files.exists(disk)
         || !(Files.isRegularFile(disk) || DiskFileRange.isBlockDevice(disk))) {
       return false;
@@ -110,14 +110,14 @@ public final class QemuImageLock {
     if (DiskFileRange.isBlockDevice(disk) && isLockedUnderAnotherName(disk, range)) {
       return true;
     }
-    // For a small local file, check /proc/locks first, because that is faster than loading the
-    // native library.
+    // For a small local file, check /proc/locks first, because that is faster than the first
+    // native call.
     if (SparseFileExtents.isSmall(disk) && isLocal(disk) && !isInProcLocks(disk, range)) {
       return false;
     }
     try {
       return queryKernel(disk, range);
-    } catch (LastErrorException | LinkageError e) {
+    } catch (ErrnoException | LinkageError e) {
       return Files.isReadable(PROC_LOCKS) && isInProcLocks(disk, range);
     }
   }
@@ -204,12 +204,12 @@ public final class QemuImageLock {
    */
   private static boolean queryKernel(Path disk, Range range) {
     byte[] flock = encodeWriteLock(range);
-    int descriptor = Libc.open(disk.toString(), Libc.CLOSE_ON_EXEC);
+    int descriptor = Libc.call("open", disk, Libc.CLOSE_ON_EXEC);
     try {
-      Libc.fcntl(descriptor, F_OFD_GETLK, flock);
+      Libc.call("fcntl", descriptor, F_OFD_GETLK, flock);
       return ByteBuffer.wrap(flock).order(ByteOrder.nativeOrder()).getShort(0) != F_UNLCK;
     } finally {
-      Libc.close(descriptor);
+      Libc.call("close", descriptor);
     }
   }
 
@@ -217,10 +217,10 @@ public final class QemuImageLock {
    * Takes QEMU's locks on a disk, so that no VM can start with it. The locks last until {@code
    * descriptor}, which must be writable, is closed.
    *
-   * @throws LastErrorException if a VM uses it
+   * @throws ErrnoException if a VM uses it
    */
   static void acquire(int descriptor) {
-    Libc.fcntl(descriptor, F_OFD_SETLK, encodeWriteLock(ANY_USE));
+    Libc.call("fcntl", descriptor, F_OFD_SETLK, encodeWriteLock(ANY_USE));
   }
 
   private static byte[] encodeWriteLock(Range range) {

@@ -1,11 +1,11 @@
 package io.sealift.client.disk;
 
-import com.sun.jna.LastErrorException;
-import com.sun.jna.Platform;
 import io.sealift.blocks.disk.BlockSet;
 import io.sealift.client.layout.ExportFileLayout;
 import io.sealift.client.layout.Qcow2Layout;
 import io.sealift.model.FailureException;
+import io.sealift.runtime.libc.ErrnoException;
+import io.sealift.runtime.libc.Libc;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,14 +36,13 @@ public final class Reflinks {
    */
   public static boolean cloneBlocks(
       Path base, Path target, ExportFileLayout layout, List<BlockSet> blocks) {
-    if (!Platform.isLinux() || !Files.isRegularFile(base) || SparseFileExtents.isSmall(base)) {
+    if (!Libc.IS_LINUX || !Files.isRegularFile(base) || SparseFileExtents.isSmall(base)) {
       return false;
     }
     try (DiskFile file = DiskFile.open(base, Files.size(base));
-        Descriptor sourceDescriptor =
-            new Descriptor(Libc.open(base.toString(), Libc.CLOSE_ON_EXEC));
+        Descriptor sourceDescriptor = new Descriptor(Libc.call("open", base, Libc.CLOSE_ON_EXEC));
         Descriptor targetDescriptor =
-            new Descriptor(Libc.open(target.toString(), WRITE_ONLY | Libc.CLOSE_ON_EXEC))) {
+            new Descriptor(Libc.call("open", target, WRITE_ONLY | Libc.CLOSE_ON_EXEC))) {
       if (!(Qcow2ClusterReader.of(file) instanceof Qcow2ClusterReader clusters)) {
         return false;
       }
@@ -61,13 +60,13 @@ public final class Reflinks {
               length,
               layout.filePosition(position)
             };
-            Libc.ioctl(targetDescriptor.number(), CLONE_RANGE, range);
+            Libc.call("ioctl", targetDescriptor.number(), CLONE_RANGE, range);
             hasCloned = true;
           }
         }
       }
       return hasCloned;
-    } catch (IOException | FailureException | LastErrorException | LinkageError e) {
+    } catch (IOException | FailureException | ErrnoException | LinkageError e) {
       LOGGER.atDebug().addKeyValue("reason", e.toString()).log("no reflinks, writing all blocks");
       return false;
     }
@@ -76,7 +75,7 @@ public final class Reflinks {
   private record Descriptor(int number) implements AutoCloseable {
     @Override
     public void close() {
-      Libc.close(number);
+      Libc.call("close", number);
     }
   }
 }

@@ -1,8 +1,8 @@
 package io.sealift.client.disk;
 
-import com.sun.jna.LastErrorException;
-import com.sun.jna.Platform;
 import io.sealift.client.format.HoleReliability;
+import io.sealift.runtime.libc.ErrnoException;
+import io.sealift.runtime.libc.Libc;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.slf4j.Logger;
@@ -21,10 +21,7 @@ final class SparseFileExtents implements AutoCloseable {
   private static final int ENXIO = 6;
   private static final int NO_DESCRIPTOR = -1;
 
-  /**
-   * Files up to this size are read whole, which is faster than loading the native library to find
-   * their holes.
-   */
+  /** Files up to this size are read whole, which is faster than the first native call. */
   private static final long SMALL_FILE_BYTES = 16 << 20;
 
   private final int descriptor;
@@ -47,22 +44,19 @@ final class SparseFileExtents implements AutoCloseable {
 
   /** Opens the file a second time, to get a native descriptor for finding its holes. */
   static SparseFileExtents of(Path file) {
-    if (isSmall(file) || !Platform.isLinux() || HoleReliability.isInDoubt(file)) {
+    if (isSmall(file) || !Libc.IS_LINUX || HoleReliability.isInDoubt(file)) {
       return new SparseFileExtents(NO_DESCRIPTOR);
     }
     try {
-      return new SparseFileExtents(Libc.open(file.toString(), Libc.CLOSE_ON_EXEC));
-    } catch (LastErrorException | LinkageError e) {
+      return new SparseFileExtents(Libc.call("open", file, Libc.CLOSE_ON_EXEC));
+    } catch (ErrnoException | LinkageError e) {
       // If holes cannot be detected, the whole file is read. This is slower, but correct.
       LOGGER.atDebug().addKeyValue("reason", e.toString()).log("holes are not known");
       return new SparseFileExtents(NO_DESCRIPTOR);
     }
   }
 
-  /**
-   * Whether the file is so small that reading it whole is faster than loading the native library to
-   * find its holes.
-   */
+  /** Whether the file is so small that reading it whole is faster than the first native call. */
   static boolean isSmall(Path file) {
     return Files.isRegularFile(file) && file.toFile().length() <= SMALL_FILE_BYTES;
   }
@@ -76,9 +70,9 @@ final class SparseFileExtents implements AutoCloseable {
       return position;
     }
     try {
-      return Libc.lseek(descriptor, position, SEEK_DATA);
-    } catch (LastErrorException e) {
-      return e.getErrorCode() == ENXIO ? Long.MAX_VALUE : position;
+      return Libc.callLong("lseek", descriptor, position, SEEK_DATA);
+    } catch (ErrnoException e) {
+      return e.errno() == ENXIO ? Long.MAX_VALUE : position;
     }
   }
 
@@ -96,10 +90,10 @@ final class SparseFileExtents implements AutoCloseable {
     }
     try {
       // Advance by at least one byte, in case another program has just punched a hole here.
-      long end = Math.max(position + 1, Libc.lseek(descriptor, position, SEEK_HOLE));
+      long end = Math.max(position + 1, Libc.callLong("lseek", descriptor, position, SEEK_HOLE));
       lastExtent = new Extent(position, end);
       return end;
-    } catch (LastErrorException e) {
+    } catch (ErrnoException e) {
       return Long.MAX_VALUE;
     }
   }
@@ -107,7 +101,7 @@ final class SparseFileExtents implements AutoCloseable {
   @Override
   public void close() {
     if (descriptor != NO_DESCRIPTOR) {
-      Libc.close(descriptor);
+      Libc.call("close", descriptor);
     }
   }
 }

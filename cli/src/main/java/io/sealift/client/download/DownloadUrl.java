@@ -3,7 +3,6 @@ package io.sealift.client.download;
 import io.sealift.client.nbd.NbdAddress;
 import io.sealift.net.dial.Urls;
 import io.sealift.net.dial.WebUrl;
-import io.sealift.runtime.config.Loopback;
 import java.net.URI;
 import java.util.Optional;
 
@@ -89,11 +88,6 @@ public final class DownloadUrl {
             ? WebUrl.parseRedirect(next.uri().normalize().toString())
             : next,
         next.authorization().or(() -> authorization.filter(any -> isSameServer)));
-  }
-
-  /** Whether the network can change the answer: it comes over plain HTTP from another machine. */
-  boolean isForgeable() {
-    return !isSecure() && !Loopback.isLoopback(Urls.host(target()));
   }
 
   public boolean isSecure() {

@@ -156,7 +156,7 @@ public final class HttpDownloadClient {
       throws IOException, InterruptedException, CommandFailure {
     DownloadUrl current = url;
     for (int redirects = 0; redirects <= MAX_REDIRECTS; redirects++) {
-      if (isProof && current.isForgeable()) {
+      if (isProof && !Urls.isConfidential(current.target())) {
         throw failure(
             ExitCode.REFUSED,
             url,

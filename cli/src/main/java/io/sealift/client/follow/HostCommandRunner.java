@@ -110,14 +110,12 @@ public record HostCommandRunner(
 
   private Output execute(List<String> command) throws IOException, InterruptedException {
     String secretPattern = NEEDED_SECRETS.getOrDefault(command.get(0), "");
-    Process process =
-        processBuilder(command, name -> !Subprocesses.isSecret(name) || name.matches(secretPattern))
-            .start();
-    // Capture the output in memory, because a rollback must also work on a full disk.
-    ProcessOutputCollector out = new ProcessOutputCollector(process.getInputStream());
-    ProcessOutputCollector errors = new ProcessOutputCollector(process.getErrorStream());
-    int exitCode = await(process);
-    Output output = new Output(out.awaitOutput(), errors.awaitOutput());
+    Subprocesses.Result result =
+        Subprocesses.run(
+            processBuilder(
+                command, name -> !Subprocesses.isSecret(name) || name.matches(secretPattern)));
+    int exitCode = result.exitCode();
+    Output output = new Output(result.text(), result.errors());
     if (exitCode != 0) {
       throw new IOException(
           "%s %s has failed with exit code %d: %s"
@@ -156,7 +154,7 @@ public record HostCommandRunner(
         processBuilder(
             List.of("sh", "-c", "exec \"$0\" >&2", findProgram(program).toString()), name -> true);
     hook.environment().putAll(variables);
-    int exitCode = await(hook.redirectError(Redirect.INHERIT).start());
+    int exitCode = Subprocesses.run(hook.redirectError(Redirect.INHERIT)).exitCode();
     if (exitCode != 0) {
       throw new IOException("%s has failed with exit code %d".formatted(program, exitCode));
     }
@@ -192,15 +190,5 @@ public record HostCommandRunner(
     return Subprocesses.builder(resolvedCommand, variables, isNeeded)
         .directory(directory.toFile())
         .redirectInput(new File("/dev/null"));
-  }
-
-  private static int await(Process process) throws InterruptedException {
-    try {
-      return process.waitFor();
-    } catch (InterruptedException e) {
-      process.descendants().forEach(ProcessHandle::destroy);
-      process.destroy();
-      throw e;
-    }
   }
 }

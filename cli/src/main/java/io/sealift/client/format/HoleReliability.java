@@ -1,7 +1,7 @@
 package io.sealift.client.format;
 
-import com.sun.jna.Native;
-import com.sun.jna.Platform;
+import io.sealift.runtime.libc.ErrnoException;
+import io.sealift.runtime.libc.Libc;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,27 +29,19 @@ public final class HoleReliability {
    * systems.
    */
   public static boolean isInDoubt(Path file) {
+    if (!Libc.IS_LINUX) {
+      return false;
+    }
     long[] statistics = new long[STATFS_WORDS];
     try {
-      if (!Platform.isLinux() || Libc.statfs(file.toString(), statistics) != 0) {
-        return Platform.isLinux();
-      }
+      Libc.call("statfs", file, statistics);
       // An overlay repeats the word of an unknown layer. Only a temporary file, which has no name,
       // is surely in the top layer, and ZFS would report larger blocks there.
       return (int) statistics[0] == OVERLAY
           ? statistics[1] != LOCAL_BLOCK_BYTES || !Files.getAttribute(file, "unix:nlink").equals(0)
           : !RELIABLE_TYPES.contains((int) statistics[0]);
-    } catch (IOException | LinkageError e) {
+    } catch (IOException | ErrnoException | LinkageError e) {
       return true;
     }
-  }
-
-  /** A separate class, so that other systems do not load JNA. */
-  private static final class Libc {
-    static {
-      Native.register(Libc.class, "c");
-    }
-
-    static native int statfs(String path, long[] statistics);
   }
 }

@@ -4,14 +4,13 @@ import io.sealift.runtime.privilege.RootPathChecks;
 import io.sealift.runtime.privilege.Subprocesses;
 import io.sealift.runtime.privilege.UntrustedPathException;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
@@ -252,24 +251,20 @@ final class Sandbox implements AutoCloseable {
   private static Optional<String> probe(List<String> wrapper, String... command)
       throws InterruptedException {
     try {
-      Process process =
-          withoutEnvironment(join(wrapper, command)).redirectErrorStream(true).start();
-      try {
-        if (!process.waitFor(PROBE_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
-          return Optional.of("no answer within %d s".formatted(PROBE_TIMEOUT_SECONDS));
-        }
-        if (process.exitValue() == 0) {
-          return Optional.empty();
-        }
-        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-        return Optional.of(
-            output.isBlank()
-                ? "exit code " + process.exitValue()
-                : output.replaceFirst("^bwrap: ", "").split("[.,] |\n", 2)[0]);
-      } finally {
-        kill(process);
+      ProcessBuilder program = withoutEnvironment(join(wrapper, command)).redirectErrorStream(true);
+      Subprocesses.Result result =
+          Subprocesses.run("its test", program, Duration.ofSeconds(PROBE_TIMEOUT_SECONDS));
+      if (result.exitCode() == 0) {
+        return Optional.empty();
       }
+      return Optional.of(
+          result.text().isBlank()
+              ? "exit code " + result.exitCode()
+              : result.text().replaceFirst("^bwrap: ", "").split("[.,] |\n", 2)[0]);
     } catch (IOException e) {
+      if (Thread.interrupted()) {
+        throw new InterruptedException();
+      }
       return Optional.of(String.valueOf(e.getMessage()));
     }
   }

@@ -150,7 +150,7 @@ public final class DiskDownload {
       throws IOException, InterruptedException {
     isResumed = !partialFile.isEmpty();
     partialFile.writeMetadataAndPadding();
-    // Open the partial file for reading only when resuming, because opening loads a native library,
+    // Open the partial file for reading only when resuming, because opening makes a native call,
     // which is slow.
     try (DiskFile resumedFile =
             isResumed ? DiskFile.open(partialFile.file(), Files.size(partialFile.file())) : null;

@@ -11,8 +11,6 @@ import io.sealift.runtime.file.TemporaryFile;
 import io.sealift.runtime.privilege.Subprocesses;
 import io.sealift.runtime.privilege.SymlinkSafeFile;
 import java.io.IOException;
-import java.io.OutputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -153,40 +151,26 @@ public final class PublisherSigningKey {
     List<String> command =
         new ArrayList<>(List.of("ssh-keygen", "-f", key.toAbsolutePath().toString()));
     command.addAll(List.of(options));
-    Process process;
+    ProcessBuilder program;
     try {
       // Hide secret environment variables, unless an SSH_ASKPASS program may need one for the
       // passphrase. Sealift's own secrets are always hidden.
-      process =
+      program =
           Subprocesses.builder(
-                  command,
-                  environment,
-                  name ->
-                      !Subprocesses.isSecret(name)
-                          || (environment.containsKey("SSH_ASKPASS")
-                              && !name.startsWith("SEALIFT_")))
-              .start();
+              command,
+              environment,
+              name ->
+                  !Subprocesses.isSecret(name)
+                      || (environment.containsKey("SSH_ASKPASS") && !name.startsWith("SEALIFT_")));
     } catch (IOException e) {
       throw CommandFailure.refused(
           "--sign: needs ssh-keygen; install the package openssh-client", e);
     }
-    try {
-      write(process, input);
-      if (process.waitFor() != 0) {
-        throw failure(new String(process.getErrorStream().readAllBytes(), StandardCharsets.UTF_8));
-      }
-      return new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    } finally {
-      process.destroy();
+    Subprocesses.Result result = Subprocesses.run(program, input);
+    if (result.exitCode() != 0) {
+      throw failure(result.errors());
     }
-  }
-
-  private static void write(Process process, byte[] input) {
-    try (OutputStream in = process.getOutputStream()) {
-      in.write(input);
-    } catch (IOException e) {
-      // Ignore the broken pipe: ssh-keygen has exited, and the caller reports its error message.
-    }
+    return result.text();
   }
 
   private CommandFailure failure(String errors) {

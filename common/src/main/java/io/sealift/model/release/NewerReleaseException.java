@@ -1,9 +1,8 @@
 package io.sealift.model.release;
 
+import io.sealift.model.Causes;
 import java.io.IOException;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * Thrown when only a newer release of Sealift can use a message or a file. This indicates neither
@@ -39,9 +38,6 @@ public final class NewerReleaseException extends IOException {
 
   /** Finds an exception of this type in the failure's chain of causes. */
   public static Optional<NewerReleaseException> findIn(Throwable failure) {
-    return Stream.<Throwable>iterate(failure, Objects::nonNull, Throwable::getCause)
-        .filter(NewerReleaseException.class::isInstance)
-        .map(NewerReleaseException.class::cast)
-        .findFirst();
+    return Causes.find(failure, NewerReleaseException.class);
   }
 }

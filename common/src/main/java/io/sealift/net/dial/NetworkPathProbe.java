@@ -1,5 +1,6 @@
 package io.sealift.net.dial;
 
+import io.sealift.model.Causes;
 import io.sealift.net.dial.NetworkPathFault.Cause;
 import io.sealift.protocol.message.Endpoint;
 import java.io.IOException;
@@ -18,12 +19,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import javax.net.ssl.SNIHostName;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLException;
@@ -142,7 +141,7 @@ public record NetworkPathProbe(
           kind == PortKind.KAFKA
               && (isSecured
                   || String.valueOf(e.getMessage()).matches(".*fatal alert: .*certificate.*"))
-              && !hasCause(e, SocketTimeoutException.class);
+              && !Causes.hasAny(e, SocketTimeoutException.class);
       return Optional.of(
           isRefused
               ? new NetworkPathFault(
@@ -165,13 +164,13 @@ public record NetworkPathProbe(
   }
 
   private NetworkPathFault exchangeFault(InetAddress address, IOException e) {
-    if (hasCause(e, SocketTimeoutException.class)) {
+    if (Causes.hasAny(e, SocketTimeoutException.class)) {
       return STALLED;
-    } else if (hasCause(e, CertificateExpiredException.class)) {
+    } else if (Causes.hasAny(e, CertificateExpiredException.class)) {
       return new NetworkPathFault(Cause.CERTIFICATE_DATES, "its certificate has expired");
-    } else if (hasCause(e, CertificateNotYetValidException.class)) {
+    } else if (Causes.hasAny(e, CertificateNotYetValidException.class)) {
       return new NetworkPathFault(Cause.CERTIFICATE_DATES, "its certificate is not valid yet");
-    } else if (hasCause(e, CertificateException.class)) {
+    } else if (Causes.hasAny(e, CertificateException.class)) {
       return NetworkPathFault.otherMachine(
           "its certificate is from " + new IssuerRecorder().readIssuer(this, address));
     } else if (e instanceof SSLException
@@ -179,11 +178,6 @@ public record NetworkPathProbe(
       return NetworkPathFault.otherMachine("it has no TLS");
     }
     return new NetworkPathFault(Cause.SILENT, "it accepts the connection, and closes it");
-  }
-
-  private static boolean hasCause(Throwable error, Class<?> causeType) {
-    return Stream.iterate(error, Objects::nonNull, Throwable::getCause)
-        .anyMatch(causeType::isInstance);
   }
 
   private boolean acceptsEveryPort(InetAddress address) {

@@ -1,10 +1,11 @@
 package io.sealift.net.dial;
 
+import io.sealift.runtime.config.IpLiterals;
+import io.sealift.runtime.config.Loopback;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.net.InetAddress;
 import java.net.URI;
-import java.net.UnknownHostException;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -22,9 +23,6 @@ public final class ProxySettings {
   /** The error message for HTTP status 407 (Proxy Authentication Required). */
   public static final String AUTH_REFUSED_MESSAGE =
       "the proxy refuses access; check the user and password in HTTPS_PROXY or HTTP_PROXY";
-
-  private static final String IP_ADDRESS =
-      "[0-9]{1,3}(\\.[0-9]{1,3}){3}|[0-9a-f]*:[0-9a-f]*:[0-9a-f:.]*";
 
   private final Map<String, String> environment;
 
@@ -93,9 +91,12 @@ public final class ProxySettings {
 
   private boolean isExempt(URI target) {
     String host = Urls.host(target).toLowerCase(Locale.ROOT).replaceAll("[\\[\\]]", "");
+    if (Loopback.isLoopback(host)) {
+      return true;
+    }
+    Optional<InetAddress> address = IpLiterals.parse(host);
     return Pattern.compile("[,\\s]+")
-        .splitAsStream(
-            "localhost,127.0.0.0/8,::1,0.0.0.0," + variable("NO_PROXY").toLowerCase(Locale.ROOT))
+        .splitAsStream("localhost,0.0.0.0," + variable("NO_PROXY").toLowerCase(Locale.ROOT))
         .map(entry ->
             entry.matches("([^:]*|\\[.*]):" + Urls.port(target))
                 ? entry.substring(0, entry.lastIndexOf(':'))
@@ -103,8 +104,8 @@ public final class ProxySettings {
         .map(entry -> entry.replaceAll("^\\*?\\.|[\\[\\]]", ""))
         .anyMatch(entry ->
             entry.equals("*")
-                || (host.matches(IP_ADDRESS)
-                    ? isInNetwork(host, entry)
+                || (address.isPresent()
+                    ? isInNetwork(address.get(), entry)
                     : ("." + host).endsWith("." + entry)));
   }
 
@@ -112,21 +113,17 @@ public final class ProxySettings {
    * Whether the host's address is in the network, which is an IP address or a CIDR range such as
    * {@code 10.0.0.0/8}. No name is looked up.
    */
-  private static boolean isInNetwork(String host, String network) {
+  private static boolean isInNetwork(InetAddress host, String network) {
     String[] parts = network.split("/", 2);
-    if (!parts[0].matches(IP_ADDRESS) || (parts.length > 1 && !parts[1].matches("[0-9]{1,3}"))) {
+    Optional<InetAddress> base = IpLiterals.parse(parts[0]);
+    if (base.isEmpty() || (parts.length > 1 && !parts[1].matches("[0-9]{1,3}"))) {
       return false;
     }
-    try {
-      byte[] hostBytes = InetAddress.getByName(host).getAddress();
-      byte[] networkBytes = InetAddress.getByName(parts[0]).getAddress();
-      int hostBits =
-          parts.length > 1 ? hostBytes.length * Byte.SIZE - Integer.parseInt(parts[1]) : 0;
-      return hostBytes.length == networkBytes.length
-          && new BigInteger(1, hostBytes).xor(new BigInteger(1, networkBytes)).bitLength()
-              <= hostBits;
-    } catch (UnknownHostException e) {
-      return false;
-    }
+    byte[] hostBytes = host.getAddress();
+    byte[] networkBytes = base.get().getAddress();
+    int hostBits = parts.length > 1 ? hostBytes.length * Byte.SIZE - Integer.parseInt(parts[1]) : 0;
+    return hostBytes.length == networkBytes.length
+        && new BigInteger(1, hostBytes).xor(new BigInteger(1, networkBytes)).bitLength()
+            <= hostBits;
   }
 }

@@ -1,5 +1,6 @@
 package io.sealift.net.kafka;
 
+import io.sealift.model.Causes;
 import io.sealift.net.tunnel.TunnelException;
 import io.sealift.runtime.schedule.Backoff;
 import io.sealift.runtime.schedule.RetryLoop;
@@ -8,10 +9,8 @@ import io.sealift.security.tls.ReloadingCertificate;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.stream.Stream;
 import javax.security.auth.login.LoginException;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.KafkaException;
@@ -109,8 +108,7 @@ public record KafkaStartupWait(KafkaSettings kafka, Consumer<String> reasonListe
       return Admin.create(kafka.admin(TIMEOUT));
     } catch (KafkaException e) {
       // OAUTHBEARER fetches its first token here, and the identity provider may be down.
-      if (Stream.<Throwable>iterate(e, Objects::nonNull, Throwable::getCause)
-          .anyMatch(LoginException.class::isInstance)) {
+      if (Causes.hasAny(e, LoginException.class)) {
         throw new IOException("cannot log in to Kafka: " + AdminFutures.reasonOf(e), e);
       }
       throw e;
@@ -123,10 +121,7 @@ public record KafkaStartupWait(KafkaSettings kafka, Consumer<String> reasonListe
     } catch (IOException e) {
       return e.getMessage() + "; but first check this machine's clock";
     }
-    Throwable cause = failure;
-    while (cause.getCause() != null) {
-      cause = cause.getCause();
-    }
+    Throwable cause = Causes.of(failure).toList().getLast();
     return "authentication with Kafka fails (%s); check the credentials and this machine's clock"
         .formatted(cause.getMessage());
   }

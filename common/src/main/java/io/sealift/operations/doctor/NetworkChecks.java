@@ -1,6 +1,7 @@
 package io.sealift.operations.doctor;
 
 import io.sealift.model.AgentId;
+import io.sealift.model.Causes;
 import io.sealift.model.QualifiedAgentId;
 import io.sealift.model.RegionId;
 import io.sealift.net.dial.AgentDialers;
@@ -23,6 +24,7 @@ import io.sealift.net.tunnel.TunnelTarget;
 import io.sealift.protocol.message.CheckResult;
 import io.sealift.protocol.message.Endpoint;
 import io.sealift.protocol.message.OtherAddresses;
+import io.sealift.runtime.config.IpLiterals;
 import io.sealift.security.tls.LeafCertificateChecker;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -31,11 +33,9 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 import javax.net.ssl.SSLSocketFactory;
 
 /**
@@ -266,8 +266,7 @@ public final class NetworkChecks {
    */
   public static List<CheckResult> diagnoseFailure(
       String portName, NetworkPathProbe probe, IOException failure) {
-    if (Stream.<Throwable>iterate(failure, Objects::nonNull, Throwable::getCause)
-        .anyMatch(cause -> cause instanceof ProxyException || cause instanceof TunnelException)) {
+    if (Causes.hasAny(failure, ProxyException.class, TunnelException.class)) {
       return List.of(proxyFailure(portName, failure));
     }
     return toResults(
@@ -316,7 +315,8 @@ public final class NetworkChecks {
     }
     CheckResult nameResult =
         CheckResult.ok(
-            "name", host + (host.matches("[\\d.]+|\\[.*") ? " needs no lookup" : " is known here"));
+            "name",
+            host + (IpLiterals.parse(host).isPresent() ? " needs no lookup" : " is known here"));
     if (fault.isPresent() && !hasCause.test(Cause.LARGE_PACKETS_LOST)) {
       return List.of(
           nameResult,

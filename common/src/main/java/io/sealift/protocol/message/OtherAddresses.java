@@ -1,10 +1,9 @@
 package io.sealift.protocol.message;
 
+import io.sealift.runtime.config.IpLiterals;
 import java.net.InetAddress;
-import java.net.UnknownHostException;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Pattern;
 
 /**
  * Alternative addresses of an agent's machine, for example in its LAN or a VPN. From another
@@ -20,8 +19,6 @@ public record OtherAddresses(
     List<String> hosts, Optional<Integer> controlPort, Optional<Integer> blockPort) {
   public static final int MAX_HOSTS = 6;
 
-  private static final Pattern IP_LITERAL = Pattern.compile("[0-9]{1,3}(\\.[0-9]{1,3}){3}|\\[.*]");
-
   public OtherAddresses {
     hosts = List.copyOf(hosts);
     if (hosts.isEmpty() || hosts.size() > MAX_HOSTS) {
@@ -34,14 +31,9 @@ public record OtherAddresses(
   }
 
   private static void requireUsable(Endpoint endpoint) {
-    String problem = "other addresses must be IP addresses that other machines can use";
-    try {
-      if (!IP_LITERAL.matcher(endpoint.host()).matches()
-          || !isUsable(InetAddress.getByName(endpoint.host()))) {
-        throw new IllegalArgumentException(problem);
-      }
-    } catch (UnknownHostException e) {
-      throw new IllegalArgumentException(problem, e);
+    if (IpLiterals.parse(endpoint.host()).filter(OtherAddresses::isUsable).isEmpty()) {
+      throw new IllegalArgumentException(
+          "other addresses must be IP addresses that other machines can use");
     }
   }
 

@@ -126,7 +126,7 @@ final class SshSignatureVerifiers {
     };
   }
 
-  static ECParameterSpec curve(int bits) throws GeneralSecurityException {
+  private static ECParameterSpec curve(int bits) throws GeneralSecurityException {
     AlgorithmParameters curve = AlgorithmParameters.getInstance("EC");
     curve.init(new ECGenParameterSpec("secp%dr1".formatted(bits)));
     return curve.getParameterSpec(ECParameterSpec.class);

@@ -1,11 +1,10 @@
 package io.sealift.runtime.file;
 
+import io.sealift.model.Causes;
 import io.sealift.model.release.NewerReleaseException;
 import io.sealift.runtime.json.ForwardCompatibleJson;
 import java.io.IOException;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * The version number of the data format, which stores, the journal, the embedded broker and backups
@@ -85,9 +84,6 @@ public final class DataFormat {
 
   /** Finds an {@link OtherFormatException} in the failure's chain of causes. */
   public static Optional<OtherFormatException> findFormatException(Throwable failure) {
-    return Stream.<Throwable>iterate(failure, Objects::nonNull, Throwable::getCause)
-        .filter(OtherFormatException.class::isInstance)
-        .map(OtherFormatException.class::cast)
-        .findFirst();
+    return Causes.find(failure, OtherFormatException.class);
   }
 }

@@ -1,7 +1,7 @@
 package io.sealift.runtime.privilege;
 
-import com.sun.jna.LastErrorException;
-import com.sun.jna.Native;
+import io.sealift.runtime.libc.ErrnoException;
+import io.sealift.runtime.libc.Libc;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -15,6 +15,9 @@ import java.util.List;
  *
  * <p>Load native libraries before such a change. They unpack themselves into temporary files, which
  * the other user would own and could replace.
+ *
+ * <p>Use only platform threads, because the kernel knows only the carrier of a virtual thread. See
+ * docs/dev/design/security.md.
  *
  * @param groups the primary group first
  */
@@ -78,7 +81,7 @@ public record EffectiveUser(int uid, List<Integer> groups) {
   /**
    * Makes this thread act as this user. Does nothing in a process that root has not started.
    *
-   * @throws IOException if the kernel refuses, or native code cannot be loaded
+   * @throws IOException if the kernel refuses, or the system cannot change one thread's user
    */
   public Scope enter() throws IOException {
     EffectiveUser previousUser = CURRENT.get();
@@ -115,7 +118,7 @@ public record EffectiveUser(int uid, List<Integer> groups) {
     try {
       SystemCalls.setUser(this);
       CURRENT.set(this);
-    } catch (LastErrorException | LinkageError e) {
+    } catch (ErrnoException | LinkageError e) {
       throw new IOException(
           "cannot act as the user with the id %d: %s".formatted(uid, e.getMessage()), e);
     }
@@ -133,30 +136,20 @@ public record EffectiveUser(int uid, List<Integer> groups) {
     private static final long SETRESGID = ARCHITECTURE.equals("amd64") ? 119 : 149;
     private static final long SETGROUPS = ARCHITECTURE.equals("amd64") ? 116 : 159;
 
-    static {
-      if (!ARCHITECTURE.matches("amd64|aarch64")
-          || !"Linux".equals(System.getProperty("os.name"))) {
-        throw new UnsatisfiedLinkError("this needs Linux on amd64 or arm64");
-      }
-      Native.register(SystemCalls.class, "c");
-    }
-
     /**
      * Sets this thread's user and groups. The saved user id stays 0, so the thread can return to
      * root. Child programs do not inherit the saved id.
      */
     static void setUser(EffectiveUser user) {
+      if (!ARCHITECTURE.matches("amd64|aarch64")) {
+        throw new UnsatisfiedLinkError("this needs Linux on amd64 or arm64");
+      }
       int group = user.groups.get(0);
-      syscall(SETRESUID, 0, 0, 0);
-      syscall(SETGROUPS, user.groups.size(), user.groups.stream().mapToInt(id -> id).toArray());
-      syscall(SETRESGID, group, group, group);
-      syscall(SETRESUID, user.uid, user.uid, 0);
+      int[] groups = user.groups.stream().mapToInt(id -> id).toArray();
+      Libc.callLong("syscall", SETRESUID, 0, 0, 0);
+      Libc.callLong("syscall", SETGROUPS, groups.length, groups);
+      Libc.callLong("syscall", SETRESGID, group, group, group);
+      Libc.callLong("syscall", SETRESUID, user.uid, user.uid, 0);
     }
-
-    private static native long syscall(long number, long real, long effective, long saved)
-        throws LastErrorException;
-
-    private static native long syscall(long number, long count, int[] groups)
-        throws LastErrorException;
   }
 }

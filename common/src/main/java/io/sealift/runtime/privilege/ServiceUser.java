@@ -1,8 +1,6 @@
 package io.sealift.runtime.privilege;
 
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -42,14 +40,11 @@ public record ServiceUser(EffectiveUser user) {
   }
 
   private static List<Integer> lookUpIds(String option) throws IOException {
-    try (InputStream output =
-        Subprocesses.systemTool(List.of("/usr/bin/id", option, NAME)).start().getInputStream()) {
-      String text = new String(output.readAllBytes(), StandardCharsets.US_ASCII).strip();
-      if (!text.matches("\\d+( \\d+)*")) {
-        throw new IOException("'id %s %s' does not know this user".formatted(option, NAME));
-      }
-      return Stream.of(text.split(" ")).map(Integer::parseUnsignedInt).toList();
+    String text = Subprocesses.query("/usr/bin/id", option, NAME);
+    if (!text.matches("\\d+( \\d+)*")) {
+      throw new IOException("'id %s %s' does not know this user".formatted(option, NAME));
     }
+    return Stream.of(text.split(" ")).map(Integer::parseUnsignedInt).toList();
   }
 
   /**

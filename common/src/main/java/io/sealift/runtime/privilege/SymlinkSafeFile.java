@@ -1,7 +1,7 @@
 package io.sealift.runtime.privilege;
 
-import com.sun.jna.LastErrorException;
-import com.sun.jna.Native;
+import io.sealift.runtime.libc.ErrnoException;
+import io.sealift.runtime.libc.Libc;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.InputStream;
@@ -26,6 +26,12 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * <p>All methods that open a file throw {@link UntrustedPathException} if they meet such a link.
  */
 public final class SymlinkSafeFile implements Closeable {
+  /**
+   * The flags O_PATH and O_CLOEXEC from asm-generic/fcntl.h. O_PATH only pins the file, so opening
+   * it cannot block on a FIFO or activate a device.
+   */
+  private static final int O_PATH_CLOEXEC = 010000000 | Libc.CLOSE_ON_EXEC;
+
   private final Path path;
   private final Closeable descriptor;
   private final AtomicBoolean isClosed = new AtomicBoolean();
@@ -51,12 +57,14 @@ public final class SymlinkSafeFile implements Closeable {
     Path fdDirectory = Path.of("/proc/self/fd").toRealPath();
     int fd;
     try {
-      fd = Descriptors.open(exposure.get().resolved().toString(), Descriptors.O_PATH_CLOEXEC);
-    } catch (LastErrorException | LinkageError e) {
+      // Java hides the numbers of its own descriptors.
+      fd = Libc.call("open", exposure.get().resolved(), O_PATH_CLOEXEC);
+    } catch (ErrnoException | LinkageError e) {
       throw new IOException("cannot open %s: %s".formatted(file, e.getMessage()), e);
     }
     SymlinkSafeFile safeFile =
-        new SymlinkSafeFile(fdDirectory.resolve(Integer.toString(fd)), () -> Descriptors.close(fd));
+        new SymlinkSafeFile(
+            fdDirectory.resolve(Integer.toString(fd)), () -> Libc.call("close", fd));
     try {
       // A link may have been swapped in since the first check, so check what was really opened.
       requireNoLink(file, Files.readSymbolicLink(safeFile.path), exposure.get());
@@ -160,25 +168,5 @@ public final class SymlinkSafeFile implements Closeable {
     if (!isClosed.getAndSet(true)) {
       descriptor.close();
     }
-  }
-
-  /**
-   * Calls open and close through JNA, because Java hides the number of a file descriptor. It is a
-   * separate class, so that commands that only need streams do not load JNA.
-   */
-  private static final class Descriptors {
-    /**
-     * The flags O_PATH and O_CLOEXEC from asm-generic/fcntl.h. O_PATH only pins the file, so
-     * opening it cannot block on a FIFO or activate a device.
-     */
-    static final int O_PATH_CLOEXEC = 010000000 | 02000000;
-
-    static {
-      Native.register(Descriptors.class, "c");
-    }
-
-    static native int open(String path, int flags) throws LastErrorException;
-
-    static native int close(int descriptor);
   }
 }

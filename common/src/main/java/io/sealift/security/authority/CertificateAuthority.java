@@ -1,5 +1,6 @@
 package io.sealift.security.authority;
 
+import io.sealift.runtime.config.IpLiterals;
 import io.sealift.security.tls.CertificateExpiry;
 import io.sealift.security.tls.TlsCertificate;
 import java.io.IOException;
@@ -15,7 +16,6 @@ import java.util.Base64;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import org.bouncycastle.asn1.sec.SECObjectIdentifiers;
 import org.bouncycastle.asn1.x509.BasicConstraints;
 import org.bouncycastle.asn1.x509.ExtendedKeyUsage;
@@ -31,8 +31,6 @@ import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
  * agents, and server certificates for Kafka and the API.
  */
 public record CertificateAuthority(TlsCertificate self) {
-  private static final Pattern IP_ADDRESS = Pattern.compile("[0-9.]+|[0-9a-fA-F:]*:[0-9a-fA-F:.]*");
-
   /**
    * Creates a new authority. The certificates that it signs expire no later than the authority
    * itself.
@@ -138,7 +136,8 @@ public record CertificateAuthority(TlsCertificate self) {
   }
 
   private static GeneralName toGeneralName(String host) {
-    return new GeneralName(
-        IP_ADDRESS.matcher(host).matches() ? GeneralName.iPAddress : GeneralName.dNSName, host);
+    return IpLiterals.parse(host)
+        .map(address -> new GeneralName(GeneralName.iPAddress, address.getHostAddress()))
+        .orElseGet(() -> new GeneralName(GeneralName.dNSName, host));
   }
 }

@@ -1,5 +1,6 @@
 package io.sealift.security.tls;
 
+import io.sealift.runtime.config.IpLiterals;
 import java.io.IOException;
 import java.net.Socket;
 import java.security.Principal;
@@ -110,7 +111,8 @@ public final class ApiCertificateSelector extends X509ExtendedKeyManager {
                 .anyMatch(host -> host.equalsIgnoreCase(name) || host.equalsIgnoreCase(wildcard));
       }
       // Clients omit SNI for an IP address or (in Java) a dotless name, so look for such a host.
-      return hosts.stream().anyMatch(host -> host.matches("[0-9.]+|[^.]+"));
+      return hosts.stream()
+          .anyMatch(host -> !host.contains(".") || IpLiterals.parse(host).isPresent());
     } catch (IOException e) {
       return false;
     }

@@ -6,26 +6,26 @@ import io.sealift.runtime.privilege.SymlinkSafeFile;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.StringReader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
-import java.security.KeyFactory;
 import java.security.PrivateKey;
 import java.security.cert.Certificate;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
-import java.security.spec.InvalidKeySpecException;
-import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Collection;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
+import org.bouncycastle.openssl.PEMKeyPair;
+import org.bouncycastle.openssl.PEMParser;
+import org.bouncycastle.openssl.jcajce.JcaPEMKeyConverter;
 
 /**
  * Reads and writes certificates and keys in PEM, as OpenSSL, Kafka and Vert.x use them. Error
@@ -40,13 +40,6 @@ public final class Pem {
   private static final Base64.Encoder BASE64_ENCODER =
       Base64.getMimeEncoder(64, "\n".getBytes(StandardCharsets.US_ASCII));
   private static final long MAX_BYTES = 256 << 10;
-  private static final List<String> ALGORITHMS = List.of("EC", "RSA", "Ed25519");
-
-  // DER-encoded object identifiers of the key algorithms and the curves P-256, P-384 and P-521.
-  private static final String RSA_OID = "06092a864886f70d0101010500";
-  private static final String EC_OID = "06072a8648ce3d0201";
-  private static final List<String> CURVE_OIDS =
-      List.of("06082a8648ce3d030107", "06052b81040022", "06052b81040023");
 
   private Pem() {}
 
@@ -145,62 +138,28 @@ public final class Pem {
    */
   public static PrivateKey privateKey(Path file) throws IOException {
     Matcher matcher = KEY.matcher(new String(read(file), StandardCharsets.US_ASCII));
-    if (!matcher.find()) {
-      throw noKeyException(file);
-    }
-    byte[] content;
-    try {
-      content = toPkcs8(matcher.group(1), Base64.getMimeDecoder().decode(matcher.group(2)));
-    } catch (IllegalArgumentException e) {
-      throw noKeyException(file);
-    }
-    for (String algorithm : ALGORITHMS) {
-      Optional<PrivateKey> key = privateKey(algorithm, content);
-      if (key.isPresent()) {
-        return key.get();
+    Optional<PrivateKey> key =
+        matcher.find() ? KeyParser.parse(matcher.group(1), matcher.group(2)) : Optional.empty();
+    return key.orElseThrow(
+        () -> new IOException("%s: has no unencrypted private key".formatted(file)));
+  }
+
+  /** A separate class, because short commands read certificates without having bcpkix. */
+  private static final class KeyParser {
+    /** Reads PKCS#8, and OpenSSL's older formats, which programs such as acme.sh and lego write. */
+    static Optional<PrivateKey> parse(String kind, String base64) {
+      try {
+        String block = formatBlock(kind + "PRIVATE KEY", Base64.getMimeDecoder().decode(base64));
+        Object key = new PEMParser(new StringReader(block)).readObject();
+        return Optional.of(
+            new JcaPEMKeyConverter()
+                .getPrivateKey(
+                    key instanceof PEMKeyPair pair
+                        ? pair.getPrivateKeyInfo()
+                        : (PrivateKeyInfo) key));
+      } catch (IOException | IllegalArgumentException e) {
+        return Optional.empty();
       }
-    }
-    throw noKeyException(file);
-  }
-
-  /**
-   * Converts a key to PKCS#8, the only format that Java reads. Programs such as acme.sh and lego
-   * write OpenSSL's older formats.
-   */
-  private static byte[] toPkcs8(String kind, byte[] content) {
-    if (kind.isEmpty()) {
-      return content;
-    }
-    String key = HexFormat.of().formatHex(content);
-    String algorithm =
-        kind.equals("RSA ")
-            ? RSA_OID
-            : EC_OID + CURVE_OIDS.stream().filter(key::contains).findFirst().orElse("");
-    // PKCS#8: a DER sequence of version 0, the algorithm and the key bytes.
-    return HexFormat.of()
-        .parseHex(encodeDer("30", "020100" + encodeDer("30", algorithm) + encodeDer("04", key)));
-  }
-
-  private static String encodeDer(String tag, String hex) {
-    int bytes = hex.length() / 2;
-    String length = HexFormat.of().toHexDigits((short) bytes);
-    return tag
-        + (bytes > 0xff ? "82" + length : (bytes > 0x7f ? "81" : "") + length.substring(2))
-        + hex;
-  }
-
-  private static IOException noKeyException(Path file) {
-    return new IOException("%s: has no unencrypted private key".formatted(file));
-  }
-
-  private static Optional<PrivateKey> privateKey(String algorithm, byte[] content) {
-    try {
-      return Optional.of(
-          KeyFactory.getInstance(algorithm).generatePrivate(new PKCS8EncodedKeySpec(content)));
-    } catch (InvalidKeySpecException e) {
-      return Optional.empty();
-    } catch (GeneralSecurityException e) {
-      throw new IllegalStateException("this JDK has no " + algorithm, e);
     }
   }
 

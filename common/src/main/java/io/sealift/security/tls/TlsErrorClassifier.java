@@ -1,14 +1,13 @@
 package io.sealift.security.tls;
 
+import io.sealift.model.Causes;
 import java.io.IOException;
 import java.security.cert.CertPathBuilderException;
 import java.security.cert.CertPathValidatorException;
 import java.security.cert.CertificateException;
 import java.security.cert.CertificateExpiredException;
 import java.security.cert.CertificateNotYetValidException;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
 
@@ -45,10 +44,7 @@ public final class TlsErrorClassifier {
   public static boolean isUntrusted(@Nullable Throwable failure) {
     return failure instanceof SSLException
         && of(failure).isEmpty()
-        && Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
-            .anyMatch(cause ->
-                cause instanceof CertPathBuilderException
-                    || cause instanceof CertPathValidatorException);
+        && Causes.hasAny(failure, CertPathBuilderException.class, CertPathValidatorException.class);
   }
 
   /**

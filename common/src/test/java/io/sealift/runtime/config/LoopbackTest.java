@@ -7,7 +7,18 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 class LoopbackTest {
   @ParameterizedTest
-  @ValueSource(strings = {"localhost", "LOCALHOST", "127.0.0.1", "127.8.9.10", "::1", "[::1]"})
+  @ValueSource(
+      strings = {
+        "localhost",
+        "LOCALHOST",
+        "127.0.0.1",
+        "127.8.9.10",
+        "::1",
+        "[::1]",
+        "0:0:0:0:0:0:0:1",
+        "[0::1]",
+        "::ffff:127.0.0.1"
+      })
   void anAddressOfThisMachineAloneIsLoopback(String host) {
     assertThat(Loopback.isLoopback(host)).isTrue();
   }
@@ -21,9 +32,15 @@ class LoopbackTest {
         "kafka",
         "localhost.example",
         "127.0.0.1.example",
+        "127.999.0.1",
+        "0127.0.0.1",
+        "127.1",
+        "[127.0.0.1]",
+        "[::1",
+        "::1]",
         ""
       })
-  void anythingElseIsNot(String host) {
+  void otherHostsAndMalformedAddressesAreNotLoopback(String host) {
     assertThat(Loopback.isLoopback(host)).isFalse();
   }
 }

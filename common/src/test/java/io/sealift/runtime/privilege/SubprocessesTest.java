@@ -1,8 +1,11 @@
 package io.sealift.runtime.privilege;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -14,6 +17,35 @@ class SubprocessesTest {
     assertThat(Subprocesses.systemTool(List.of("env")).environment())
         .containsKey("PATH")
         .doesNotContainKey("HOME");
+  }
+
+  private static ProcessBuilder shell(String script) throws IOException {
+    return Subprocesses.systemTool(List.of("sh", "-c", script));
+  }
+
+  @Test
+  void aRunReturnsTheExitCodeAndAllOutputOfBothPipes() throws Exception {
+    Subprocesses.Result result =
+        Subprocesses.run(
+            shell("head -c 3000000 /dev/zero; cat >&2; exit 3"),
+            "input".getBytes(StandardCharsets.UTF_8));
+
+    assertThat(result.exitCode()).isEqualTo(3);
+    assertThat(result.output()).hasSize(3_000_000);
+    assertThat(result.errors()).isEqualTo("input");
+  }
+
+  @Test
+  void aChildThatKeepsThePipeOpenDoesNotDelayTheResult() throws IOException {
+    String pid = Subprocesses.run("sh", shell("sleep 60 & echo $!"), Duration.ofSeconds(30)).text();
+
+    assertThat(ProcessHandle.of(Long.parseLong(pid.strip())).orElseThrow().destroy()).isTrue();
+  }
+
+  @Test
+  void aProgramThatNeverStopsPrintingEndsAtItsTimeout() {
+    assertThatThrownBy(() -> Subprocesses.run("the flood", shell("yes"), Duration.ofSeconds(1)))
+        .hasMessage("the flood did not end within 1 s");
   }
 
   @Test

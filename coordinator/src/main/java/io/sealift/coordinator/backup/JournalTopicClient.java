@@ -4,6 +4,7 @@ import io.sealift.coordinator.account.SecretSealer;
 import io.sealift.coordinator.engine.KafkaClients;
 import io.sealift.coordinator.state.Account;
 import io.sealift.coordinator.state.EngineClaim;
+import io.sealift.model.Causes;
 import io.sealift.model.EngineGeneration;
 import io.sealift.model.RegionId;
 import io.sealift.net.kafka.ClusterProvisioner;
@@ -14,9 +15,7 @@ import java.io.OutputStream;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.KafkaException;
@@ -156,10 +155,7 @@ public record JournalTopicClient(KafkaClients kafka, RoleRuntime runtime) {
   IOException toIoException(String verb, KafkaException cause) {
     // If Kafka has fenced the restore's producer, a coordinator is running. The earlier check can
     // miss a coordinator that had not connected yet.
-    if (Stream.<Throwable>iterate(cause, Objects::nonNull, Throwable::getCause)
-        .anyMatch(throwable ->
-            throwable instanceof ProducerFencedException
-                || throwable instanceof InvalidProducerEpochException)) {
+    if (Causes.hasAny(cause, ProducerFencedException.class, InvalidProducerEpochException.class)) {
       return new IOException(
           "a coordinator is running: stop all coordinators, and run this command again", cause);
     }

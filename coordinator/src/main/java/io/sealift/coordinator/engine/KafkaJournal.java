@@ -4,6 +4,7 @@ import io.sealift.coordinator.engine.Journal.ClaimResult;
 import io.sealift.coordinator.state.EngineClaim;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.cluster.ClusterState;
+import io.sealift.model.Causes;
 import io.sealift.model.EngineGeneration;
 import io.sealift.net.kafka.Topics;
 import io.sealift.runtime.schedule.Time;
@@ -13,10 +14,8 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Future;
-import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.ConsumerGroupMetadata;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -266,7 +265,7 @@ public final class KafkaJournal implements Journal {
    * Returns empty for a Kafka outage.
    */
   private static Optional<Throwable> recordRelatedCause(Throwable problem) {
-    return Stream.iterate(problem, Objects::nonNull, Throwable::getCause)
+    return Causes.of(problem)
         .filter(cause ->
             cause instanceof RecordTooLargeException
                 || cause instanceof RecordBatchTooLargeException

@@ -1,8 +1,8 @@
 package io.sealift.agent.envelope;
 
-import org.bouncycastle.crypto.digests.SHA256Digest;
-import org.bouncycastle.crypto.generators.HKDFBytesGenerator;
-import org.bouncycastle.crypto.params.HKDFParameters;
+import java.security.GeneralSecurityException;
+import javax.crypto.KDF;
+import javax.crypto.spec.HKDFParameterSpec;
 
 /** HKDF-SHA256 (RFC 5869): extract, then expand. */
 public final class Hkdf {
@@ -10,10 +10,15 @@ public final class Hkdf {
 
   /** Derives {@code length} bytes. An empty salt counts as 32 zero bytes, as the RFC requires. */
   public static byte[] derive(byte[] keyMaterial, byte[] salt, byte[] info, int length) {
-    HKDFBytesGenerator generator = new HKDFBytesGenerator(SHA256Digest.newInstance());
-    generator.init(new HKDFParameters(keyMaterial, salt, info));
-    byte[] derived = new byte[length];
-    generator.generateBytes(derived, 0, length);
-    return derived;
+    try {
+      return KDF.getInstance("HKDF-SHA256")
+          .deriveData(
+              HKDFParameterSpec.ofExtract()
+                  .addIKM(keyMaterial)
+                  .addSalt(salt)
+                  .thenExpand(info, length));
+    } catch (GeneralSecurityException e) {
+      throw new IllegalStateException("cannot derive a key with HKDF", e);
+    }
   }
 }

@@ -2,11 +2,9 @@ package io.sealift.agent.server;
 
 import io.vertx.core.Future;
 import java.time.Duration;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 
-/** Blocks until a Vert.x future completes. Must not be used on an event loop. */
+/** Blocks until a Vert.x future completes. Fails on the threads of Vert.x. */
 public final class BlockingFutures {
   public static final Duration TIMEOUT = Duration.ofSeconds(20);
 
@@ -23,17 +21,15 @@ public final class BlockingFutures {
    * @throws IllegalStateException if the future fails or takes longer, or if the thread is
    *     interrupted
    */
+  @SuppressWarnings("checkstyle:IllegalCatch") // Vert.x throws checked exceptions undeclared.
   public static <T> T await(Future<T> future, Duration timeout, String action) {
     try {
-      return future
-          .toCompletionStage()
-          .toCompletableFuture()
-          .get(timeout.toMillis(), TimeUnit.MILLISECONDS);
-    } catch (ExecutionException | TimeoutException e) {
-      throw new IllegalStateException("cannot %s: %s".formatted(action, e.getMessage()), e);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new IllegalStateException("cannot %s: interrupted".formatted(action), e);
+      return future.await(timeout.toMillis(), TimeUnit.MILLISECONDS);
+    } catch (Exception e) {
+      if (e instanceof InterruptedException) {
+        Thread.currentThread().interrupt();
+      }
+      throw new IllegalStateException("cannot %s: %s".formatted(action, e), e);
     }
   }
 }

@@ -8,6 +8,7 @@ import io.sealift.net.kafka.Topics;
 import io.sealift.protocol.api.AccountApi.KafkaCredentials;
 import io.sealift.protocol.api.AccountApi.NewAccessKey;
 import io.sealift.protocol.api.KeyPermission;
+import io.sealift.runtime.config.Loopback;
 import io.sealift.runtime.file.AtomicFile;
 import io.sealift.runtime.file.Directories;
 import io.sealift.runtime.file.GitIgnore;
@@ -121,7 +122,7 @@ final class KafkaProducerFiles {
                     + command)
             .orElse("To try them, run in that directory: kcat -F librdkafka.properties -L"));
     if (kafka.grantCommand().isEmpty()
-        && !kafka.bootstrapServers().matches("(127\\.|localhost:).*")) {
+        && !Loopback.isLoopback(kafka.bootstrapServers().replaceFirst(":\\d+(,.*)?$", ""))) {
       messages.accept(
           "If the head office has the built-in Kafka, open its port there once: sealift server init"
               + " --host HOST --set broker.bind-host=0.0.0.0");

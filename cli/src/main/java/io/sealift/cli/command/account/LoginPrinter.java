@@ -6,14 +6,17 @@ import io.sealift.client.ClientSettings;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.FailureWithRemedy;
 import io.sealift.client.report.UserMessages;
+import io.sealift.net.dial.Urls;
 import io.sealift.protocol.api.AccountApi.NewAccessKey;
 import io.sealift.protocol.api.Remedy;
+import io.sealift.runtime.config.Loopback;
 import io.sealift.runtime.file.AtomicFile;
 import io.sealift.runtime.file.Directories;
 import io.sealift.security.authority.LoginString;
 import io.sealift.security.signature.AccessKey;
 import io.sealift.security.tls.Pem;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
@@ -146,6 +149,6 @@ final class LoginPrinter {
   }
 
   private static boolean isLocal(String url) {
-    return url.matches("https?://(localhost|127\\.[0-9.]+|\\[[0:]+1])([:/].*)?");
+    return Loopback.isLoopback(Urls.host(URI.create(url)));
   }
 }

@@ -3,16 +3,15 @@ package io.sealift.agent.kms.local;
 import io.sealift.runtime.privilege.EffectiveUser;
 import io.sealift.runtime.privilege.Subprocesses;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 
 /** Runs a program that prints the key ring's passwords. Its output is never logged. */
 final class PasswordCommand {
-  private static final int TIMEOUT_SECONDS = 30;
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   private PasswordCommand() {}
 
@@ -43,37 +42,23 @@ final class PasswordCommand {
   }
 
   /**
-   * Runs the command and returns its standard output, which must fit into the pipe's buffer. Error
-   * messages call the command {@code name}.
+   * Runs the command and returns its standard output. Error messages call the command {@code name}.
    */
   static byte[] run(String name, String... command) throws IOException {
     // A password manager may need secret environment variables, so hide only Sealift's own.
     // After a switch from root to the service user, hide all: that user can read /proc.
-    Process process =
+    ProcessBuilder program =
         Subprocesses.builder(
                 List.of(command),
                 System.getenv(),
                 variable ->
                     !((EffectiveUser.isSwitched() || variable.startsWith("SEALIFT_"))
                         && Subprocesses.isSecret(variable)))
-            .redirectError(ProcessBuilder.Redirect.DISCARD)
-            .start();
-    try (InputStream output = process.getInputStream()) {
-      process.getOutputStream().close();
-      if (!process.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
-        process.descendants().forEach(ProcessHandle::destroyForcibly);
-        throw new IOException("%s did not end within %d s".formatted(name, TIMEOUT_SECONDS));
-      }
-      if (process.exitValue() != 0) {
-        throw new IOException("%s ended with exit code %d".formatted(name, process.exitValue()));
-      }
-      // Do not read until EOF, because a child of the program may keep the pipe open.
-      return output.readNBytes(output.available());
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new IOException(name + " was interrupted", e);
-    } finally {
-      process.destroyForcibly();
+            .redirectError(ProcessBuilder.Redirect.DISCARD);
+    Subprocesses.Result result = Subprocesses.run(name, program, TIMEOUT);
+    if (result.exitCode() != 0) {
+      throw new IOException("%s ended with exit code %d".formatted(name, result.exitCode()));
     }
+    return result.output();
   }
 }

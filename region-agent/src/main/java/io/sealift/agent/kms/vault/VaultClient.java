@@ -6,6 +6,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
 import io.sealift.agent.kms.KmsException;
 import io.sealift.agent.store.StoreException;
+import io.sealift.model.Causes;
 import io.sealift.net.dial.ProxySettings;
 import io.sealift.net.http.BufferedResponse;
 import io.sealift.net.http.HttpCall;
@@ -29,7 +30,6 @@ import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -37,7 +37,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSocketFactory;
 import org.jspecify.annotations.Nullable;
@@ -181,8 +180,7 @@ final class VaultClient {
       throw new IOException("does not answer within %d s".formatted(TIMEOUT.toSeconds()), e);
     } catch (ExecutionException e) {
       throw new IOException(
-          Stream.<Throwable>iterate(e, Objects::nonNull, Throwable::getCause)
-                  .anyMatch(CertificateException.class::isInstance)
+          Causes.hasAny(e, CertificateException.class)
               ? untrustedCertificateMessage(e)
               : "cannot be reached" + (e.getCause() instanceof SSLException ? " with TLS" : ""),
           e);

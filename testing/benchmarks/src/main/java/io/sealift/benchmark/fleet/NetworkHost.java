@@ -1,7 +1,6 @@
 package io.sealift.benchmark.fleet;
 
-import com.sun.jna.Function;
-import com.sun.jna.Native;
+import io.sealift.runtime.libc.Libc;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -38,9 +37,7 @@ public final class NetworkHost implements AutoCloseable {
   }
 
   private static String enterNewNamespace() throws IOException {
-    if (Function.getFunction("c", "unshare").invokeInt(new Object[] {CLONE_NEWNET}) != 0) {
-      throw new IOException("cannot create a network namespace: errno " + Native.getLastError());
-    }
+    Libc.call("unshare", CLONE_NEWNET);
     return String.valueOf(Path.of("/proc/thread-self").toRealPath().getFileName());
   }
 

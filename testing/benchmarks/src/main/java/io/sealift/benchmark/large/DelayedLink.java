@@ -1,8 +1,8 @@
 package io.sealift.benchmark.large;
 
-import com.sun.jna.Function;
-import com.sun.jna.Native;
 import io.sealift.benchmark.fleet.NetworkHost;
+import io.sealift.runtime.libc.ErrnoException;
+import io.sealift.runtime.libc.Libc;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -53,18 +53,21 @@ final class DelayedLink {
     forward(secondDevice, firstDevice);
   }
 
-  private static int createDevice() throws IOException {
-    int device = call("open", "/dev/net/tun", READ_WRITE_CLOSE_ON_EXEC);
+  private static int createDevice() {
+    int device = Libc.call("open", "/dev/net/tun", READ_WRITE_CLOSE_ON_EXEC);
     ByteBuffer request = ByteBuffer.allocate(40).order(ByteOrder.nativeOrder());
     request.put(DEVICE.getBytes(StandardCharsets.US_ASCII)).putShort(16, TUN_WITHOUT_HEADER);
-    if (device < 0 || call("ioctl", device, TUNSETIFF, request.array()) != 0) {
-      throw new IOException("cannot create a TUN device: errno " + Native.getLastError());
-    }
+    Libc.call("ioctl", device, TUNSETIFF, request.array());
     return device;
   }
 
-  private static int call(String function, Object... arguments) {
-    return Function.getFunction("c", function).invokeInt(arguments);
+  /** Reads or writes a packet. Returns -1 if the device is down or deleted. */
+  private static int transfer(String function, int device, byte[] packet) {
+    try {
+      return (int) Libc.callLong(function, device, packet, packet.length);
+    } catch (ErrnoException e) {
+      return -1;
+    }
   }
 
   private static void forward(int from, int to) {
@@ -73,7 +76,7 @@ final class DelayedLink {
             () -> {
               byte[] buffer = new byte[MAX_PACKET_BYTES];
               long busyUntil = System.nanoTime();
-              for (int length; (length = call("read", from, buffer, (long) buffer.length)) > 0; ) {
+              for (int length; (length = transfer("read", from, buffer)) > 0; ) {
                 long now = System.nanoTime();
                 if (busyUntil - now < QUEUE_NANOS) {
                   busyUntil =
@@ -93,7 +96,7 @@ final class DelayedLink {
     for (long left; (left = packet.arrivalNanos() - System.nanoTime()) > 0; ) {
       LockSupport.parkNanos(left);
     }
-    var _ = call("write", device, packet.bytes(), (long) packet.bytes().length);
+    var _ = transfer("write", device, packet.bytes());
   }
 
   private static Thread daemon(Runnable work) {

@@ -283,6 +283,8 @@ class ArchitectureTest {
                 "io.sealift.security.cipher..",
                 "io.sealift.security.signature..",
                 "io.sealift.security.authority..",
+                "io.sealift.security.tls..",
+                "io.sealift.protocol.publisher..",
                 "io.sealift.agent.envelope..",
                 "io.sealift.agent.grant..",
                 "io.sealift.agent.kms..")
@@ -445,6 +447,17 @@ class ArchitectureTest {
                     callMethod(Files.class, "getFileStore", Path.class)
                         .or(callMethod(InetAddress.class, "getLocalHost"))))
             .because("a chroot or a container may lack both"));
+  }
+
+  @Test
+  void nothingUsesVirtualThreads() {
+    assertThat(
+            ALL.stream()
+                .flatMap(type -> type.getAccessesFromSelf().stream())
+                .filter(use -> use.getName().matches("(?i)ofVirtual|.*virtual_?thread.*"))
+                .map(use -> use.getDescription()))
+        .as("EffectiveUser would change the user of the carrier; see docs/dev/design/security.md")
+        .isEmpty();
   }
 
   @Test

@@ -73,7 +73,7 @@ class RuntimeRulesTest {
           "GlanceImport",
           "IncusPlatform",
           "ProxmoxPlatform",
-          "ProcessOutputCollector",
+          "Subprocesses",
           // This dates real files for web clients.
           "DirectoryPlatform",
           // This measures the real processor.
