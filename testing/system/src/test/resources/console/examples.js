@@ -104,7 +104,7 @@
     lostImages: name === DUBLIN ? 1 : 0, brokenImages: images.filter((each) => each.region === name && ['LOST', 'DAMAGED'].includes(each.status)),
     scrub: { everySeconds: agents ? 30 * 86400 : 0, bytesPerSecond: 50 * MIB, running: agents === 1, lastEndedAt: ago(9 * 86400), nextAt: agents ? ago(-20 * 86400) : undefined, uncheckedSnapshots: agents === 3 ? 2 : 0 },
     calendar: { zone: 'Asia/Tokyo', windows: name === OSAKA ? [{ hours: 'mon-fri 08:00-18:00', bytesPerSecond: 2 * MIB }] : [] }, via: name === SINGAPORE ? OSAKA : undefined,
-    sendLimit: name === OSAKA ? { bytesPerSecond: 2 * MIB, ignoredBy: [], calendar: { zone: 'Asia/Tokyo', maxBytesPerSecond: 2 * MIB, windows: [{ hours: 'sun', bytesPerSecond: 0 }] } } : undefined,
+    sendLimit: name === OSAKA ? { bytesPerSecond: 2 * MIB, calendar: { zone: 'Asia/Tokyo', maxBytesPerSecond: 2 * MIB, windows: [{ hours: 'sun', bytesPerSecond: 0 }] } } : undefined,
     store: agents ? { kind: name === VIRGINIA ? 'S3' : 'DIRECTORY', location: name === VIRGINIA ? 's3://images/virginia' : '/var/lib/sealift/store' } : undefined,
     keyProtection: name === VIRGINIA ? { kind: 'VAULT', problem: 'Vault is sealed', unprotectedImages: 1, unprotectedSnapshots: 2, examples: [{ imageId: 'm-1', name: 'web:3', owner: 'admin' }] }
       : agents ? { kind: agents === 3 ? 'CREDENTIAL' : 'PASSWORD_FILE', unprotectedImages: 0, unprotectedSnapshots: 0, examples: [] } : undefined,

@@ -114,11 +114,6 @@ public final class RestFailure extends IOException implements FailureWithRemedy 
     return status == HttpURLConnection.HTTP_NOT_FOUND;
   }
 
-  /** Whether the query was refused as a whole, as an older coordinator does for a new parameter. */
-  public boolean isUnknownQuery() {
-    return isClientError() && field().equals("query");
-  }
-
   public boolean isConflict() {
     return status == HttpURLConnection.HTTP_CONFLICT;
   }

@@ -6,12 +6,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.cli.terminal.DoctorCheckFormatter;
-import io.sealift.client.ApiJson;
 import io.sealift.coordinator.api.MemoryCoordinator;
 import io.sealift.model.FailureCode;
 import io.sealift.protocol.api.DiagnosisApi;
-import io.sealift.protocol.api.ErrorJson;
-import io.sealift.protocol.api.RefusedException;
 import io.sealift.protocol.message.CheckResult;
 import io.sealift.protocol.message.UntrustedText;
 import io.sealift.security.signature.AccessKey;
@@ -119,24 +116,6 @@ class OneScreenTest extends WithTransfers {
             screen(0, "image import %s --region north --wait".formatted(disk("web.raw", BLOCK, 0))))
         .contains("not connected", "web:2 is released: 31 of 31 regions");
     assertThat(versions).containsOnly(1);
-  }
-
-  @Test
-  void anOlderCoordinatorIsAskedWithoutTheNewParameters() throws IOException {
-    replicated();
-    ObjectNode refusal =
-        (ObjectNode)
-            ApiJson.tree(
-                ErrorJson.of(
-                    RefusedException.invalid("query", "parameters can only be limit").refusal(),
-                    ""));
-    String newer = "GET /v1/(names|jobs).*[vV]ersion=.*";
-    proxy.alter(newer, answer -> answer.removeAll().setAll(refusal));
-    proxy.alterStatus(newer, 400);
-
-    screen(0, "image import %s --region north --wait".formatted(disk("web.raw", BLOCK, 0)));
-    assertThat(run("job list").out()).contains(SHOPS);
-    assertThat(screen(4, "job list web:1")).contains("upgrade");
   }
 
   @Test

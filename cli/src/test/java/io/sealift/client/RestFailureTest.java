@@ -1,14 +1,11 @@
 package io.sealift.client;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.Optional.empty;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.protocol.api.ErrorJson;
 import io.sealift.protocol.api.Refusal;
-import java.io.IOException;
 import java.util.Optional;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -42,16 +39,5 @@ class RestFailureTest {
                     ""));
 
     assertThat(failure.isFinalRefusal()).isEqualTo(isDecision);
-  }
-
-  @Test
-  void theRefusalOfAnOlderCoordinatorKeepsItsMessage() throws IOException {
-    String older = "{\"code\":\"NOT_FOUND\",\"message\":\"no such job\",\"requestId\":\"r\"}";
-
-    RestFailure failure =
-        new RestFailure(404, ApiJson.decode(older.getBytes(UTF_8), ErrorJson.class));
-
-    assertThat(failure.reason()).isEqualTo("no such job");
-    assertThat(failure.isFinalRefusal()).isTrue();
   }
 }

@@ -98,8 +98,6 @@ public final class TestAgents {
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
         Optional.empty());
   }
 
@@ -142,8 +140,6 @@ public final class TestAgents {
             Optional.empty()),
         new KeyProtection(KeyProtection.Kind.VAULT, problem.map(UntrustedText::new)),
         at,
-        Optional.empty(),
-        Optional.empty(),
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),

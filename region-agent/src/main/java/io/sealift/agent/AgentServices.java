@@ -317,8 +317,7 @@ final class AgentServices implements AutoCloseable {
   }
 
   LinkProbeScheduler linkProbes(QualifiedAgentId self) {
-    return new LinkProbeScheduler(
-        network.probes(), self, sources, directives::fetchesFrom, links::rateFrom);
+    return new LinkProbeScheduler(network.probes(), self, sources, links::rateFrom);
   }
 
   SourceAgentSelector sources() {
@@ -385,8 +384,6 @@ final class AgentServices implements AutoCloseable {
         runtime.instant(),
         Optional.empty(),
         endpoints.dialers().otherAddresses(),
-        Optional.of(true),
-        Optional.of(true),
         settings.headOffice().map(tunnelClient -> new TunnelAccess(settings.atHeadOffice())),
         Optional.of(runner.fencedEpoch()),
         Optional.empty());

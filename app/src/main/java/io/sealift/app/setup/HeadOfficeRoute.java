@@ -110,14 +110,10 @@ record HeadOfficeRoute(
     }
     if (!isRemoteSite || forwarded.isEmpty() || !brokers.equals(agent.get(SettingsFile.KAFKA))) {
       String localAddress = checkDirectKafka();
-      String advice =
-          cluster.tunnel().isEmpty()
-              ? " For one port, upgrade the head office, and repeat this."
-              : "";
       return new Choice(
           localAddress,
           localAddress,
-          "It also needs Kafka at %s.%s".formatted(agent.get(SettingsFile.KAFKA), advice));
+          "It also needs Kafka at %s.".formatted(agent.get(SettingsFile.KAFKA)));
     }
     List<X509Certificate> authorities = Pem.certificates(server.toString(), cluster.certificates());
     for (Endpoint local : forwarded) {
@@ -170,8 +166,7 @@ record HeadOfficeRoute(
       }
       throw new IOException(
           e.getMessage()
-              + ". Through a proxy, a site reaches only the Kafka of 'sealift server init', at a"
-              + " head office that is newer than 0.1.0",
+              + ". Through a proxy, a site reaches only the Kafka of 'sealift server init'",
           e);
     }
   }

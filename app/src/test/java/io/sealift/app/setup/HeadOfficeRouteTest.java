@@ -147,7 +147,7 @@ class HeadOfficeRouteTest {
     SettingsFile old = join(near(), Optional.empty(), Map.of(), Map.of());
     assertThat(old.get(SettingsFile.KAFKA)).isEqualTo(direct());
     assertThat(old.get("agent.head-office")).isEmpty();
-    assertThat(notes).last().asString().contains(direct(), "upgrade the head office");
+    assertThat(notes).last().asString().contains(direct());
 
     int port = FreePortFinder.any();
     SettingsFile moved = forwarding(port, Map.of());

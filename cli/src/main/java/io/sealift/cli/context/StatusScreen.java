@@ -77,13 +77,7 @@ final class StatusScreen {
   void printRegions(List<RegionJson> regions) {
     List<RegionId> offline = regionIds(regions, region -> region.agents() == 0);
     List<RegionId> reconnecting =
-        regionIds(
-            regions,
-            region ->
-                region
-                    .contact()
-                    .filter(contact -> contact == SiteContact.RECONNECTING)
-                    .isPresent());
+        regionIds(regions, region -> region.contact() == SiteContact.RECONNECTING);
     printRow(
         "Regions   %d of %d online".formatted(regions.size() - offline.size(), regions.size())
             + (reconnecting.isEmpty() ? "" : ", %d reconnecting".formatted(reconnecting.size())),

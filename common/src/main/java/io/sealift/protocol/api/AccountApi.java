@@ -129,7 +129,7 @@ public final class AccountApi {
   /**
    * @param imported the versions that were imported with this access key and are not withdrawn; for
    *     each name, the oldest first
-   * @param undone absent before release 0.3.0
+   * @param undone absent if the access key has a successor
    * @param held the versions that linked disks of this access key hold. Retention still keeps them
    * @param finishedJobs the copies that this access key has made, except for archived jobs
    */
@@ -137,8 +137,8 @@ public final class AccountApi {
       String accessKeyId,
       List<ImportedVersion> imported,
       Optional<UndoneRecords> undone,
-      Optional<List<String>> held,
-      Optional<List<CopyJobId>> finishedJobs) {}
+      List<String> held,
+      List<CopyJobId> finishedJobs) {}
 
   /**
    * The records of an access key that no longer count since this request.
@@ -186,33 +186,29 @@ public final class AccountApi {
    *
    * @param eventTopics the topics that the producer may read; the first one has the events of its
    *     jobs
-   * @param consumerGroups some groups that the producer may join
    * @param authorities the certificates to trust, in PEM; empty with {@code grantCommand}
    * @param certificate in PEM; empty with {@code grantCommand}
    * @param privateKey in PEM and PKCS#8, returned only in this response; empty with {@code
    *     grantCommand}
-   * @param requestTopic the topic for copy requests; absent before release 0.3.0
-   * @param consumerGroupPrefix the producer may join every group whose name starts with it; absent
-   *     before release 0.3.0
+   * @param requestTopic the topic for copy requests
+   * @param consumerGroupPrefix the producer may join every group whose name starts with it
    * @param grantCommand present if Sealift does not manage Kafka's users. The producer then logs in
    *     as a user of that Kafka, and this command gives the user its ACLs
    */
   public record KafkaCredentials(
       String bootstrapServers,
       List<String> eventTopics,
-      List<String> consumerGroups,
       String authorities,
       String certificate,
       String privateKey,
-      Optional<String> requestTopic,
-      Optional<String> consumerGroupPrefix,
+      String requestTopic,
+      String consumerGroupPrefix,
       Optional<String> grantCommand) {
     /** Returns a copy with this client certificate. All arguments are in PEM. */
     public KafkaCredentials withCertificate(String trusted, String chain, String key) {
       return new KafkaCredentials(
           bootstrapServers,
           eventTopics,
-          consumerGroups,
           trusted,
           chain,
           key,

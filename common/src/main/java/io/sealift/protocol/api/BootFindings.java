@@ -15,7 +15,7 @@ import java.util.Optional;
  * @param content the kind of the first disk. Without it, only its size is compared with the version
  *     before
  * @param processor the processor that the disk's boot loader needs; absent if it is unknown
- * @param layout the volumes, boot loaders and defects; absent from clients before 0.3.0
+ * @param layout the volumes, boot loaders and defects; absent if the client has not inspected them
  */
 @RecordBuilder
 public record BootFindings(

@@ -25,4 +25,9 @@ public enum DiskCheck {
   public String word() {
     return name().toLowerCase(Locale.ROOT);
   }
+
+  /** Returns the option that allows this check to fail. */
+  public String option() {
+    return "--allow " + word();
+  }
 }

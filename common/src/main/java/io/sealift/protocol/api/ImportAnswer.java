@@ -1,5 +1,6 @@
 package io.sealift.protocol.api;
 
+import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import io.sealift.model.AccountId;
 import io.sealift.model.CopyJobId;
 import io.sealift.model.ImageId;
@@ -24,16 +25,15 @@ import java.util.Optional;
  *     first
  * @param toSign the data that a publisher must sign; only in a check, and only if the disks are
  *     known
- * @param comparesDisks true in a check if the coordinator accepts {@code force}, and the findings
- *     {@code content} and {@code processor}
  * @param sharedPercent roughly how much of the first disk's data the version before has, 0 to 100;
  *     only for a new version's job, and a known kind of disk
- * @param allowedDefects the defects of the version before, which the next one may have too; present
- *     in a check if the coordinator accepts {@code allow} and the finding {@code layout}
+ * @param allowedDefects the defects of the version before, which the next one may have too; only in
+ *     a check
  * @param olderVersion the older version that has the same build; only with {@code OLDER_VERSION}
  *     and {@code NEW_VERSION}
  */
 @RecordBuilder
+@JsonIgnoreProperties("comparesDisks") // The journals of 0.2.0 and 0.3.0 allow this field.
 public record ImportAnswer(
     Outcome outcome,
     String name,
@@ -44,7 +44,6 @@ public record ImportAnswer(
     List<String> notices,
     List<UnfinishedImport> unfinished,
     Optional<ToSign> toSign,
-    Optional<Boolean> comparesDisks,
     Optional<Integer> sharedPercent,
     Optional<List<DiskLayout.DiskDefect>> allowedDefects,
     Optional<Integer> olderVersion)

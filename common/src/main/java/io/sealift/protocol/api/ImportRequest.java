@@ -73,15 +73,6 @@ public record ImportRequest(
   }
 
   /**
-   * Returns the option that allows a check to fail. Clients before 0.3.0 have only {@code --force}.
-   */
-  public String optionThatAllows(DiskCheck check) {
-    return findings.flatMap(BootFindings::layout).isPresent()
-        ? "--allow " + check.word()
-        : "--force";
-  }
-
-  /**
    * Returns the digest of this request's disks together with its boot facts. The list of disks must
    * not be empty.
    */

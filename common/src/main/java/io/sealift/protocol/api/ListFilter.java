@@ -35,7 +35,7 @@ public record ListFilter(Map<String, String> parameters) {
     return with("versions", count);
   }
 
-  /** Selects one version of an image name. Release 0.1.0 refuses this parameter. */
+  /** Selects one version of an image name. */
   public ListFilter version(Object number) {
     return with("version", number);
   }

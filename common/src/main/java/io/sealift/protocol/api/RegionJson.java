@@ -11,7 +11,7 @@ import java.util.Optional;
  * A region as users see it.
  *
  * @param agents number of running agents
- * @param contact whether the head office hears the site; older coordinators omit it
+ * @param contact whether the head office hears the site
  * @param lastSeenAt when an agent was last heard; absent if that is not known
  * @param program the oldest Sealift release among the running agents, or else the last known
  *     release
@@ -42,7 +42,7 @@ import java.util.Optional;
 public record RegionJson(
     RegionId region,
     int agents,
-    Optional<SiteContact> contact,
+    SiteContact contact,
     Optional<Instant> lastSeenAt,
     Optional<ProgramJson> program,
     Optional<StoreJson> store,
@@ -72,10 +72,8 @@ public record RegionJson(
    * How fast a region may send to all other regions together.
    *
    * @param bytesPerSecond the calendar's rate now: 0 for off, absent for no limit
-   * @param ignoredBy the running agents that are too old to keep the limit
    */
-  public record SendLimit(
-      BandwidthCalendar calendar, Optional<Long> bytesPerSecond, List<String> ignoredBy) {}
+  public record SendLimit(BandwidthCalendar calendar, Optional<Long> bytesPerSecond) {}
 
   /** A damaged or lost image. Its name ends with its version, as in {@code web:7}. */
   public record BrokenImage(ImageId imageId, String name, AccountId owner, ImageStatus status) {}

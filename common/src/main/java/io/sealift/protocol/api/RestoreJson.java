@@ -42,11 +42,11 @@ public record RestoreJson(
     List<RegionId> suspendedRegions,
     List<HeldRule> rules,
     List<OperationJson> keyChanges,
-    Optional<List<RecoveredRevocation>> recovered,
-    Optional<List<String>> doubtful,
-    Optional<List<ReturnedVersions>> returned,
-    Optional<List<ScheduledKeyDeletion>> keyDeletions,
-    Optional<List<SuspendedWebhook>> webhooks) {
+    List<RecoveredRevocation> recovered,
+    List<String> doubtful,
+    List<ReturnedVersions> returned,
+    List<ScheduledKeyDeletion> keyDeletions,
+    List<SuspendedWebhook> webhooks) {
 
   /**
    * A webhook that may have been removed after the backup, and gets no messages.

@@ -82,9 +82,6 @@ public sealed interface AgentMessage extends MessageFromRegion {
    * @param sealBytesPerSecond measured by the self-test at start
    * @param seen the newest journal position that the agent has seen. The head office checks it
    *     before using the agent, to detect lost journal records
-   * @param readsPeers true if the agent reads its peers from the topic of its view; absent if it
-   *     finds addresses only among the directives
-   * @param limitsSending whether the agent can keep a send limit; release 0.1.0 omits it
    * @param tunnel absent if the agent does not know the head office's port
    * @param epoch the agent does no more work for a journal with a lower {@link
    *     JournalPosition#journal}; absent before release 0.3.0
@@ -114,8 +111,6 @@ public sealed interface AgentMessage extends MessageFromRegion {
       Instant at,
       Optional<SignedJournalPosition> seen,
       Optional<OtherAddresses> others,
-      Optional<Boolean> readsPeers,
-      Optional<Boolean> limitsSending,
       Optional<TunnelAccess> tunnel,
       Optional<Long> epoch,
       Optional<UntrustedText> kafkaProblem)
@@ -205,8 +200,7 @@ public sealed interface AgentMessage extends MessageFromRegion {
    * @param viewId the id of the view that is saved on disk; empty before the first view
    * @param usedAccessKeys up to 100 keys that hosts have used since the last message
    * @param unsavedViewId a newer view that the agent serves, but cannot save
-   * @param missingPages the pages of the last received head that the agent lacks; absent from
-   *     agents of release 0.1.0
+   * @param missingPages the pages of the last received head that the agent lacks
    */
   record ViewApplied(
       AgentId agentId,
@@ -313,7 +307,7 @@ public sealed interface AgentMessage extends MessageFromRegion {
    *
    * @param request the number of the last request for a diagnosis that the agent has received, or 0
    * @param absences the periods in which the agent was offline, oldest first
-   * @param zone the machine's time zone; absent for UTC, and from agents of release 0.1.0
+   * @param zone the machine's time zone; absent for UTC
    */
   record SiteDiagnosed(
       AgentId agentId,

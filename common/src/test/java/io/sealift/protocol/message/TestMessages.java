@@ -256,8 +256,6 @@ final class TestMessages {
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
             Optional.empty()),
         new AgentMessage.CertificateHeld(AGENT, SOUTH, "-----BEGIN CERTIFICATE-----"),
         new AgentMessage.IdClaimed(

@@ -139,8 +139,6 @@ class TextSanitizerTest {
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
                 Optional.empty()))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("at most 200 characters");

@@ -40,7 +40,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
-import java.util.stream.IntStream;
 
 /**
  * Tracks the expiry of the certificates of brokers, agents and this coordinator, and renews them if
@@ -121,19 +120,15 @@ public final class ClusterCertificates implements AutoCloseable {
   public KafkaCredentials forProducer(
       KafkaRole.AccountProducer role, String accessKeyId, Optional<String> grantCommand) {
     Topics topics = kafka.topics();
-    String groupPrefix = topics.accountGroupPrefix(role.account());
     var credentials =
         new KafkaCredentials(
             kafka.bootstrapServers(),
             List.of(role.eventTopic(topics), topics.unauthenticated()),
-            // Release 0.2.0 allowed exactly these five groups, and its programs may rely on their
-            // number.
-            IntStream.rangeClosed(1, 5).mapToObj(number -> groupPrefix + number).toList(),
             "",
             "",
             "",
-            Optional.of(topics.copyRequests()),
-            Optional.of(groupPrefix),
+            topics.copyRequests(),
+            topics.accountGroupPrefix(role.account()),
             grantCommand);
     if (grantCommand.isPresent()) {
       return credentials;

@@ -65,12 +65,8 @@ record AgentReportDecider(DecisionContext context) implements Decider {
           new RebuildReportDecider(context).onPage(page, runningOperation(page));
       case ReportMessage.ManifestsRead read ->
           new RebuildReportDecider(context).onManifestsRead(read, runningOperation(read));
-      case ReportMessage.NumberSeen seen -> {
-        new JournalLossDetector(context).recordHighestNumber(seen);
-        // Sites before release 0.3.0 show no other entries of their views.
-        new LostReleaseRestorer(context, seen.region())
-            .restoreFrom(new SignedImage(seen.entry(), seen.signature()));
-      }
+      case ReportMessage.NumberSeen seen ->
+          new JournalLossDetector(context).recordHighestNumber(seen);
       case ReportMessage.RevocationsSeen seen ->
           new LostRevocationRestorer(context, seen.region())
               .restoreFrom(seen.revocations(), seen.outdated().orElse(false));

@@ -55,9 +55,9 @@ final class AgentAddressPublisher implements RecordHandler {
   private static final int MAX_AGENTS_FOR_PEERS = 4;
 
   /**
-   * How long a broadcast outlasts the registration that has caused it. Otherwise a site could
-   * switch its hub's broadcast on and off, until the hub's budget is spent and no site gets its
-   * address.
+   * How long a broadcast outlasts the registration that has caused it. Otherwise a region whose
+   * agents come and go would switch its broadcast on and off, until its budget is spent and no site
+   * gets its address.
    */
   private static final Duration BROADCAST_HOLD = Duration.ofHours(1);
 
@@ -148,24 +148,20 @@ final class AgentAddressPublisher implements RecordHandler {
     PeerPlan plan = planner.get();
     Map<RegionId, Set<RegionId>> peers = plan.peers();
     Set<RegionId> readers = new HashSet<>();
-    peers.forEach((region, regionPeers) -> {
+    for (RegionId region : peers.keySet()) {
       List<AgentRegistered> running =
           agents.of(region).stream()
               .filter(registration -> !isSilent(registration, now))
               .map(AgentRegistry.LastRegistration::agent)
               .toList();
-      for (AgentRegistered agent : running) {
-        seen.add(agent.qualifiedId());
-        if (agent.readsPeers().orElse(false)) {
-          readers.add(region);
-        } else {
-          regionPeers.forEach(peer -> broadcastNeededAt.put(peer, now));
-        }
+      running.forEach(agent -> seen.add(agent.qualifiedId()));
+      if (!running.isEmpty()) {
+        readers.add(region);
       }
       if (!updateForPeers(agents, region, hasSeenAllAgents || !running.isEmpty(), now)) {
         broadcastNeededAt.put(region, now);
       }
-    });
+    }
     Set<RegionId> broadcast = broadcastRegions(plan, now);
     peerAddresses.keySet().retainAll(peers.keySet());
     publisher.retain(readers, now);
@@ -305,8 +301,6 @@ final class AgentAddressPublisher implements RecordHandler {
         Instant.EPOCH,
         Optional.empty(),
         agent.others(),
-        Optional.empty(),
-        Optional.empty(),
         agent.tunnel(),
         Optional.empty(),
         Optional.empty());

@@ -149,7 +149,7 @@ final class ClusterChecks {
   }
 
   private static String singlePortAdvice(List<RegionId> direct) {
-    return "To use the head office's port, upgrade Sealift at %s, and repeat 'sealift join URL' there."
+    return "To use the head office's port, repeat 'sealift join URL' at %s."
         .formatted(ShortList.of(direct));
   }
 

@@ -314,11 +314,6 @@ public enum ProblemCode {
   /// Subject: `cluster` or region. Severity: warning, but critical if the region must wait.
   PROGRAM_TOO_NEW,
 
-  /// An agent is too old to keep the [send limit](docs/guides/sites.md#bandwidth). Upgrade it.
-  ///
-  /// Subject: region. Severity: warning. Also shown to all accounts.
-  SEND_LIMIT_IGNORED,
-
   /// A [backup](docs/guides/backup.md) could not be made or kept. Remove the cause that `status`
   /// names, and run `sealift backup create`.
   ///

@@ -73,7 +73,6 @@ record RegionChecks(
         .flatMap(agent -> agent.kafkaProblem().stream())
         .findFirst()
         .ifPresent(this::reportKafkaProblem);
-    region.sendLimit().ifPresent(this::checkSendLimit);
     // Also count the site as behind while a request to disable one of its keys is pending. The view
     // shows such a change only after the site has updated its key ring.
     Optional<ViewSyncTracker.SiteLag> lag =
@@ -175,16 +174,6 @@ record RegionChecks(
                 .formatted(claim.agentId(), claim.heldAt().orElseThrow(), claim.address()));
   }
 
-  private void checkSendLimit(RegionJson.SendLimit limit) {
-    if (!limit.ignoredBy().isEmpty()) {
-      add(ProblemCode.SEND_LIMIT_IGNORED, "%s cannot keep its send limit")
-          .detail(
-              "These agents are too old, so they send at full speed: %s. Upgrade Sealift there."
-                  .formatted(String.join(", ", limit.ignoredBy())))
-          .warning();
-    }
-  }
-
   private void reportTooNew(String reason) {
     add(ProblemCode.PROGRAM_TOO_NEW, "%s waits for an upgrade of the head office")
         .detail("The reason: %s. Its hosts still read, but copies wait.".formatted(reason));
@@ -192,7 +181,7 @@ record RegionChecks(
 
   private void reportNoAgent(LiveAgents agents, Instant now) {
     RegionId id = region.region();
-    if (region.contact().filter(contact -> contact == SiteContact.NOT_JOINED).isPresent()) {
+    if (region.contact() == SiteContact.NOT_JOINED) {
       add(ProblemCode.NO_AGENT, "%s waits for its first agent")
           .detail("Join a machine, and start its agent.")
           .remedy(Remedy.of("to get the command that joins it", "region add", id));

@@ -97,7 +97,7 @@ public final class LinkProbeResults {
         : Reachability.CLOSED;
   }
 
-  /** Whether the region's agent can use the head office's port, which an agent of 0.1.0 cannot. */
+  /** Whether the region's agent is set up to use the head office's port. */
   public synchronized boolean hasTunnel(RegionId region) {
     return probes.hasTunnel(region);
   }

@@ -97,17 +97,6 @@ public final class ViewSyncTracker {
   }
 
   /**
-   * Whether all running agents of the region report the pages that they lack. Those of release
-   * 0.1.0 do not.
-   */
-  public synchronized boolean reportsMissingPages(RegionId region, Instant now) {
-    Map<AgentId, Report> agentReports = reports.getOrDefault(region, Map.of());
-    return agents.aliveIn(region, now).stream()
-        .map(agent -> agentReports.get(agent.agentId()))
-        .allMatch(report -> report != null && report.view().missingPages().isPresent());
-  }
-
-  /**
    * Returns the numbers of the pages that the region's agents lack. Each report counts only once.
    */
   public synchronized List<Integer> takeMissingPages(RegionId region) {

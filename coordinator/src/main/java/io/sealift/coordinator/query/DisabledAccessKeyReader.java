@@ -47,11 +47,7 @@ public record DisabledAccessKeyReader(ClusterState state, AccessKeyRecords recor
   /** Returns the answer to the request. Call it after the key was disabled. */
   public DisabledAccessKey describe(Optional<UndoneRecords> undone) {
     return new DisabledAccessKey(
-        records.accessKeyId(),
-        importedVersions(),
-        undone,
-        Optional.of(heldVersions()),
-        Optional.of(finishedCopies()));
+        records.accessKeyId(), importedVersions(), undone, heldVersions(), finishedCopies());
   }
 
   private List<ImportedVersion> importedVersions() {

@@ -16,7 +16,6 @@ import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.AccountId;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.api.AgentJson;
-import io.sealift.protocol.api.BandwidthCalendar;
 import io.sealift.protocol.api.ImageStatus;
 import io.sealift.protocol.api.KeyRingCondition;
 import io.sealift.protocol.api.RegionJson;
@@ -81,10 +80,9 @@ public record RegionReader(LiveAgents agents, ProgressAggregator progress) {
     return new RegionJson(
         region,
         liveAgents.size(),
-        Optional.of(
-            liveAgents.isEmpty() && awaitsFirstAgent(state, region)
-                ? SiteContact.NOT_JOINED
-                : agents.contacts().of(region, now)),
+        liveAgents.isEmpty() && awaitsFirstAgent(state, region)
+            ? SiteContact.NOT_JOINED
+            : agents.contacts().of(region, now),
         agents
             .lastHeard(region)
             .or(() -> RegionAbsence.of(state, region).flatMap(RegionAbsence::lastContact)),
@@ -118,19 +116,11 @@ public record RegionReader(LiveAgents agents, ProgressAggregator progress) {
         settings.calendar(),
         settings.calendar().rateAt(now),
         settings.maxOfflineSeconds(),
-        settings.sendCalendar().map(calendar -> sendLimit(calendar, liveAgents, now)),
+        settings
+            .sendCalendar()
+            .map(calendar -> new RegionJson.SendLimit(calendar, calendar.rateAt(now))),
         agents.diagnoses().zone(region),
         Optional.of(new Revisions(state).ofRegion(region)));
-  }
-
-  private static RegionJson.SendLimit sendLimit(
-      BandwidthCalendar calendar, List<AgentRegistered> liveAgents, Instant now) {
-    List<String> outdatedAgents =
-        liveAgents.stream()
-            .filter(agent -> !agent.limitsSending().orElse(false))
-            .map(agent -> agent.agentId().value())
-            .toList();
-    return new RegionJson.SendLimit(calendar, calendar.rateAt(now), outdatedAgents);
   }
 
   private static List<RegionJson.BrokenImage> brokenImages(

@@ -80,15 +80,14 @@ public record RestoreStatusReader(ClusterState state) {
         restore.isPresent() && waitingSince.isPresent()
             ? droppedKeyChanges(restore.get())
             : List.of(),
-        Optional.of(
-            Revocations.all(state).stream()
-                .flatMap(revocations -> revocations.recovered(state))
-                .map(RestoreStatusReader::recoveredRevocation)
-                .toList()),
-        Optional.of(doubtfulRightsAndRules()),
-        Optional.of(waitingSince.isPresent() ? returnedVersions() : List.of()),
-        Optional.of(Restore.isUnconfirmed(state) ? keyDeletions() : List.of()),
-        Optional.of(suspendedWebhooks()));
+        Revocations.all(state).stream()
+            .flatMap(revocations -> revocations.recovered(state))
+            .map(RestoreStatusReader::recoveredRevocation)
+            .toList(),
+        doubtfulRightsAndRules(),
+        waitingSince.isPresent() ? returnedVersions() : List.of(),
+        Restore.isUnconfirmed(state) ? keyDeletions() : List.of(),
+        suspendedWebhooks());
   }
 
   private List<RestoreJson.SuspendedWebhook> suspendedWebhooks() {

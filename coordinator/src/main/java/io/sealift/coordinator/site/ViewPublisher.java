@@ -187,7 +187,7 @@ public final class ViewPublisher {
       site.awaitedSince = Optional.of(now);
       site.resends++;
       site.resendHead();
-      if (site.resends >= FIRST_FULL_RESEND || !viewSync.reportsMissingPages(region, now)) {
+      if (site.resends >= FIRST_FULL_RESEND) {
         site.duePages.set(0, ViewMessage.PAGE_COUNT);
       }
     }

@@ -186,11 +186,8 @@ public record ClusterAdmission(
         tunnels
             .local()
             .agent()
-            .orElseThrow(() ->
-                new TunnelRefusedException(
-                    "no agent runs beside this coordinator, and only Sealift 0.3.0 or newer can"
-                        + " name another one",
-                    false));
+            .orElseThrow(
+                () -> new TunnelRefusedException("no agent runs beside this coordinator", false));
     return new TunnelGrant.Listener(
         List.of(
             LoopbackSockets.listenerAddress(

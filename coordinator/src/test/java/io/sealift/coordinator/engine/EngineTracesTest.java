@@ -179,17 +179,12 @@ class EngineTracesTest {
   }
 
   @Test
-  void whatAnOlderCoordinatorBeganHasNoTraceAndGoesOn() throws Exception {
+  void aJobThatIsStoredWithoutATraceGoesOn() throws Exception {
     BatchChanges changes = decided(with(command(), GIVEN.header()));
 
     ClusterState other = replayed(changes, entity -> entity.without(List.of("trace")));
 
     assertThat(publishedAgain(other)).isEmpty();
-  }
-
-  @Test
-  void aCommandOfAnOlderCoordinatorBeginsATrace() {
-    assertThat(published(decided(command()))).isPresent();
   }
 
   @Test

@@ -9,12 +9,12 @@ import io.sealift.coordinator.query.ClusterStateReplica;
 import io.sealift.coordinator.query.RegionJsonMapper;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.Region;
-import io.sealift.coordinator.state.RegionSettings;
 import io.sealift.model.RegionId;
 import io.sealift.net.kafka.Topics;
-import io.sealift.protocol.api.BandwidthCalendar;
 import io.sealift.protocol.api.LinkJson;
 import io.sealift.protocol.message.AgentMessage.AgentRegistered;
+import io.sealift.protocol.message.StoreStatus;
+import io.sealift.protocol.message.UntrustedText;
 import io.sealift.protocol.view.SiteMessage;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -57,7 +57,7 @@ class PeerPublisherTest {
   }
 
   private AgentRegistered agent(RegionId region) {
-    return TestAgents.agent("a", region, 1, 1, now).withReadsPeers(Optional.of(true));
+    return TestAgents.agent("a", region, 1, 1, now);
   }
 
   private void start(int shops) throws InterruptedException {
@@ -120,38 +120,29 @@ class PeerPublisherTest {
   }
 
   @Test
-  void anOldSiteGetsItsHubAmongTheDirectivesAndNoNewMessage() throws Exception {
-    start(30);
-    put(
-        new RegionSettings(
-            shop(1),
-            Optional.of(shop(2)),
-            BandwidthCalendar.UNLIMITED,
-            Optional.empty(),
-            Optional.empty()));
-    agents.recordRegistration(agent(shop(1)).withReadsPeers(Optional.empty()), now);
-    step(true);
-
-    assertThat(broadcast).containsExactlyInAnyOrder("address/shop-1/a", "address/shop-2/a");
-    assertThat(at(shop(1))).isEmpty();
-  }
-
-  @Test
-  void aSiteCannotSwitchTheBroadcastOfItsSourceOnAndOff() throws Exception {
+  void aBroadcastOutlastsTheRegistrationThatCausedItByAnHour() throws Exception {
     used.put(shop(1), Set.of(shop(2)));
     start(5);
-    agents.recordRegistration(agent(shop(1)).withReadsPeers(Optional.empty()), now);
+    var singleAgentStore =
+        new StoreStatus(
+            StoreStatus.Kind.S3,
+            "s3://images",
+            Optional.of(new UntrustedText("no conditional writes")),
+            Optional.empty(),
+            Optional.empty());
+    agents.recordRegistration(agent(shop(2)).withStoreStatus(singleAgentStore), now);
     step(true);
+    assertThat(broadcast).containsExactly("address/shop-2/a");
 
-    agents.recordRegistration(agent(shop(1)), now);
+    agents.recordRegistration(agent(shop(2)), now);
     step(true);
     assertThat(broadcast).isEmpty();
-    assertThat(received).containsOnlyKeys(shop(1));
+    assertThat(received).isEmpty();
 
     now = now.plusSeconds(3601);
     replica.regions().forEach(region -> agents.recordRegistration(agent(region), now));
     step(true);
-    assertThat(broadcast).containsExactlyInAnyOrder("address/shop-1/a", "address/shop-2/a");
+    assertThat(broadcast).containsExactly("address/shop-2/a");
     assertThat(at(shop(1))).map(SiteMessage::key).contains("peer/shop-2");
   }
 

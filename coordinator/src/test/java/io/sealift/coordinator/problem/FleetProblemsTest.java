@@ -135,7 +135,8 @@ final class FleetProblemsTest extends ProblemsFixture {
         api.now);
 
     assertThat(problem(ALICE_KEY, ProblemCode.NO_AGENT).path("detail").asText())
-        .contains("Kafka's own port must be open for shop-1", "upgrade Sealift at shop-1");
+        .contains(
+            "Kafka's own port must be open for shop-1", "repeat 'sealift join URL' at shop-1");
   }
 
   @Test

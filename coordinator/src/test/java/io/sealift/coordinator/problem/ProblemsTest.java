@@ -476,19 +476,4 @@ final class ProblemsTest extends ProblemsFixture {
             "sealift_problems{code=\"RULE_STUCK\",severity=\"NEEDS_PERSON\"} 0",
             "sealift_problems{code=\"NO_AGENT\",severity=\"NEEDS_PERSON\"} 0");
   }
-
-  @Test
-  void anAgentThatCannotKeepTheSendLimitIsNamed() throws Exception {
-    var limit = new BandwidthCalendar(Optional.of(1L << 20), List.of(), "UTC");
-    api.cluster.put(
-        new RegionSettings(
-            WEST, empty(), BandwidthCalendar.UNLIMITED, empty(), Optional.of(limit)));
-    api.agents.recordRegistration(TestAgents.agent("a-old", WEST, 1, 1, NOW), NOW);
-    api.agents.recordRegistration(
-        TestAgents.agent("a-new", WEST, 1, 1, NOW).withLimitsSending(Optional.of(true)), NOW);
-
-    assertThat(problem(ALICE_KEY, ProblemCode.SEND_LIMIT_IGNORED).path("detail").asText())
-        .contains("a-old")
-        .doesNotContain("a-new");
-  }
 }

@@ -103,11 +103,4 @@ class ViewResendTest {
     assertThat(sentWithin(120)).containsOnly("head");
     assertThat(sentWithin(60)).hasSize(head.pages().size() + 1);
   }
-
-  @Test
-  void anOutdatedSiteOfTheFirstReleaseGetsAllPages() {
-    reports("old", empty());
-
-    assertThat(sentWithin(8)).hasSize(head.pages().size() + 1);
-  }
 }

@@ -29,7 +29,6 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
-import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -56,7 +55,6 @@ public final class LinkProbeScheduler implements AutoCloseable {
 
   private final QualifiedAgentId self;
   private final SourceAgentSelector sources;
-  private final Predicate<RegionId> isNeeded;
   private final Function<RegionId, Optional<Long>> rates;
   private final Map<RegionId, Result> results = new ConcurrentSkipListMap<>();
   private final Set<RegionId> runningProbes = ConcurrentHashMap.newKeySet();
@@ -65,7 +63,8 @@ public final class LinkProbeScheduler implements AutoCloseable {
   private final Queue<Runnable> pendingProbes = new ConcurrentLinkedQueue<>();
   private final Semaphore threadPermits = new Semaphore(MAX_THREADS);
   private final AtomicBoolean isReportDue = new AtomicBoolean(true);
-  private volatile Optional<SiteMessage.PeerList> peers = Optional.empty();
+  private volatile SiteMessage.PeerList peers =
+      new SiteMessage.PeerList(List.of(), List.of(), List.of());
   private List<LinkProbeResult> lastReported = List.of();
   private Instant reportedAt = Instant.MIN;
   private long lastLossCount;
@@ -73,19 +72,15 @@ public final class LinkProbeScheduler implements AutoCloseable {
   /**
    * Creates the scheduler, which is idle until {@link #start}.
    *
-   * @param isNeeded whether the link from a region should be probed, until a coordinator sends a
-   *     list of peers
    * @param rates how fast this agent last received from a region
    */
   public LinkProbeScheduler(
       BiFunction<AgentRegistered, Boolean, LinkProbeResult> portProbe,
       QualifiedAgentId self,
       SourceAgentSelector sources,
-      Predicate<RegionId> isNeeded,
       Function<RegionId, Optional<Long>> rates) {
     this.self = self;
     this.sources = sources;
-    this.isNeeded = isNeeded;
     this.rates = rates;
     this.portProbe = portProbe;
     this.timer = sources.runtime().worker("link-probes");
@@ -97,7 +92,7 @@ public final class LinkProbeScheduler implements AutoCloseable {
    */
   public void onMessage(SiteMessage message) {
     if (message instanceof SiteMessage.PeerList list) {
-      peers = Optional.of(list);
+      peers = list;
       isReportDue.set(true);
     }
   }
@@ -163,10 +158,7 @@ public final class LinkProbeScheduler implements AutoCloseable {
       return Optional.empty();
     }
     Map<RegionId, List<AgentRegistered>> candidatesByRegion = new TreeMap<>();
-    peers
-        .map(SiteMessage.PeerList::probed)
-        .orElseGet(() -> sources.agents().regions().stream().filter(isNeeded).toList())
-        .forEach(region -> candidatesByRegion.put(region, sources.candidates(region)));
+    peers.probed().forEach(region -> candidatesByRegion.put(region, sources.candidates(region)));
     candidatesByRegion.values().removeIf(List::isEmpty);
     results.keySet().retainAll(candidatesByRegion.keySet());
     candidatesByRegion.forEach((region, agents) -> {
@@ -183,11 +175,7 @@ public final class LinkProbeScheduler implements AutoCloseable {
     if (reportedAt.plus(REPORT_DELAY_PER_LINK.multipliedBy(links.size())).isAfter(now)) {
       return Optional.empty();
     }
-    // A coordinator of 0.1.0 sends no peers, so it depends on repetitions after a takeover.
-    Duration repeatInterval =
-        isResting ? AgentMessage.RESTING_REPEAT_INTERVAL : LinkProbeResult.INTERVAL;
-    boolean isRepeatDue = peers.isEmpty() && !reportedAt.plus(repeatInterval).isAfter(now);
-    if (!isReportDue.getAndSet(false) && !isRepeatDue && isReported(links)) {
+    if (!isReportDue.getAndSet(false) && isReported(links)) {
       return Optional.empty();
     }
     lastReported = links;
@@ -229,7 +217,7 @@ public final class LinkProbeScheduler implements AutoCloseable {
   private Duration interval(Result lastResult, boolean isResting) {
     RegionId source = lastResult.probe().source();
     if (lastResult.probe().problem().isPresent()) {
-      boolean isUsed = peers.map(list -> list.used().contains(source)).orElse(true);
+      boolean isUsed = peers.used().contains(source);
       return isResting
           ? AgentMessage.RESTING_REPEAT_INTERVAL
           : Backoff.PROBE.withStableJitter(

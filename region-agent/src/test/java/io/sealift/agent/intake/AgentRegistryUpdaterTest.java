@@ -60,8 +60,6 @@ class AgentRegistryUpdaterTest {
           Optional.empty(),
           Optional.empty(),
           Optional.empty(),
-          Optional.empty(),
-          Optional.empty(),
           Optional.empty());
 
   private void refreshAfter(Duration time) {

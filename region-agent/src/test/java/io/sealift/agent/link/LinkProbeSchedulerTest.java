@@ -69,8 +69,6 @@ class LinkProbeSchedulerTest {
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
             Optional.empty());
     agents.recordRegistration(agent, now);
     return agent;
@@ -82,13 +80,7 @@ class LinkProbeSchedulerTest {
     for (int number = 0; number < agentsPerRegion; number++) {
       heard(NORTH, number, 1);
       heard(new RegionId("not-needed"), number, 1);
-      all.add(
-          new LinkProbeScheduler(
-              new PortProbe(AgentDialers::of)::probe,
-              heard(SOUTH, number, 1).qualifiedId(),
-              new SourceAgentSelector(SystemRuntime.INSTANCE, agents, () -> now),
-              NORTH::equals,
-              region -> rate));
+      all.add(scheduler(number, NORTH));
     }
     for (int second = 0; second < 60; second += 2) {
       all.forEach(probes ->
@@ -159,17 +151,17 @@ class LinkProbeSchedulerTest {
     assertThat(probe.problem()).contains(new UntrustedText("connection refused"));
   }
 
-  private LinkProbeScheduler amongThirty() {
-    return new LinkProbeScheduler(
-        new PortProbe(AgentDialers::of)::probe,
-        heard(SOUTH, 0, 1).qualifiedId(),
-        new SourceAgentSelector(SystemRuntime.INSTANCE, agents, () -> now),
-        region -> !region.equals(SOUTH),
-        region -> rate);
+  private LinkProbeScheduler withNorthAsPeer(RegionId... used) {
+    return scheduler(0, used);
   }
 
-  private LinkProbeScheduler withNorthAsPeer(RegionId... used) {
-    LinkProbeScheduler probes = amongThirty();
+  private LinkProbeScheduler scheduler(int agentNumber, RegionId... used) {
+    var probes =
+        new LinkProbeScheduler(
+            new PortProbe(AgentDialers::of)::probe,
+            heard(SOUTH, agentNumber, 1).qualifiedId(),
+            new SourceAgentSelector(SystemRuntime.INSTANCE, agents, () -> now),
+            region -> rate);
     probes.onMessage(new SiteMessage.PeerList(List.of(NORTH), List.of(used), List.of()));
     return probes;
   }
@@ -203,14 +195,6 @@ class LinkProbeSchedulerTest {
             false)
         .ifPresent(report -> reports++);
     now = now.plusSeconds(2);
-  }
-
-  @Test
-  void withAnOldCoordinatorAllRegionsAreProbedAndReportsRepeat() {
-    run(amongThirty(), 120, false);
-
-    assertThat(probed).hasSize(360);
-    assertThat(reports).isEqualTo(4);
   }
 
   @Test

@@ -58,8 +58,6 @@ class SourceAgentSelectorTest {
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),
-            Optional.empty(),
-            Optional.empty(),
             Optional.empty()),
         now);
   }

@@ -87,8 +87,8 @@ public abstract class AccessKeyChangeCommand extends ClientCommand {
       DisabledAccessKey disabled = client.call(disableRoute, new DisableRequest(Optional.empty()));
       disabled.undone().ifPresent(this::describeUndone);
       describeImports(disabled.imported());
-      describeHolds(disabled.held().orElse(List.of()));
-      describeCopies(disabled.finishedJobs().orElse(List.of()));
+      describeHolds(disabled.held());
+      describeCopies(disabled.finishedJobs());
       printResult(disabled, warnOfLaggingSites(scope));
     }
 

@@ -84,11 +84,11 @@ public final class AccessKeyCreateCommand extends ClientCommand {
       throw CommandFailure.usage("--kafka makes a copy key: leave out --allow all");
     }
     Optional<KeyPermission> permission =
-        producer.permission(
-            Optional.ofNullable(allow)
-                .filter(rights -> rights != Rights.ALL)
-                .map(rights -> KeyPermission.valueOf(rights.name())));
-    if (permission.isEmpty() && !(regions.isEmpty() && images.isEmpty())) {
+        Optional.ofNullable(allow)
+            .filter(rights -> rights != Rights.ALL)
+            .map(rights -> KeyPermission.valueOf(rights.name()));
+    boolean hasScope = permission.isPresent() || producer.isRequested();
+    if (!hasScope && !(regions.isEmpty() && images.isEmpty())) {
       throw CommandFailure.usage(
           allow == null
               ? "--region and --image need --allow or --kafka"
@@ -106,14 +106,12 @@ public final class AccessKeyCreateCommand extends ClientCommand {
             expiry.seconds(),
             Optional.ofNullable(description),
             producer.request());
-    if (allow == null && permission.isEmpty()) {
+    if (allow == null && !hasScope) {
       requireNoAdministrator(client, account);
     }
     var newKey = client.call(AccountApi.CREATE_ACCESS_KEY.of(account), request);
     commandOutput.result(
-        newKey,
-        producer.deliver(
-            newKey, permission.isPresent(), client.settings(), commandOutput, messages()));
+        newKey, producer.deliver(newKey, hasScope, client.settings(), commandOutput, messages()));
     siteSync().await();
   }
 

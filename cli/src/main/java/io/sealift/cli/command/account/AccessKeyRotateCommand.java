@@ -69,8 +69,7 @@ public final class AccessKeyRotateCommand extends AccessKeyChangeCommand {
     }
     Optional<AccessScopeJson> scope = oldKey.scope();
     return new AccessKeyRequest(
-        producer.permission(
-            scope.isPresent() ? Optional.of(permission(scope.get())) : Optional.empty()),
+        scope.isPresent() ? Optional.of(permission(scope.get())) : Optional.empty(),
         scope.map(AccessScopeJson::regions).flatMap(AccessKeyCreateCommand::unlessEmpty),
         scope.map(AccessScopeJson::images).flatMap(AccessKeyCreateCommand::unlessEmpty),
         expiry.seconds(),

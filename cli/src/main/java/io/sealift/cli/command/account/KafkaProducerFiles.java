@@ -4,10 +4,8 @@ import io.sealift.cli.terminal.CommandOutput;
 import io.sealift.client.ClientSettings;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.UserMessages;
-import io.sealift.net.kafka.Topics;
 import io.sealift.protocol.api.AccountApi.KafkaCredentials;
 import io.sealift.protocol.api.AccountApi.NewAccessKey;
-import io.sealift.protocol.api.KeyPermission;
 import io.sealift.runtime.config.Loopback;
 import io.sealift.runtime.file.AtomicFile;
 import io.sealift.runtime.file.Directories;
@@ -40,15 +38,6 @@ final class KafkaProducerFiles {
 
   boolean isRequested() {
     return directory != null;
-  }
-
-  /**
-   * Returns the permission to request, which is {@code COPY} for a producer unless the user has
-   * chosen one. The request must name it, so that a coordinator of 0.2.0 refuses the request
-   * instead of creating a key with all rights.
-   */
-  Optional<KeyPermission> permission(Optional<KeyPermission> requested) {
-    return isRequested() ? requested.or(() -> Optional.of(KeyPermission.COPY)) : requested;
   }
 
   /**
@@ -112,7 +101,7 @@ final class KafkaProducerFiles {
         "Wrote this access key and the settings for Kafka to %s. Keep them secret."
             .formatted(directory));
     messages.accept("  brokers   " + kafka.bootstrapServers());
-    messages.accept("  requests  " + requestTopic(kafka));
+    messages.accept("  requests  " + kafka.requestTopic());
     messages.accept("  events    " + String.join(", ", kafka.eventTopics()));
     messages.accept(
         kafka
@@ -136,18 +125,16 @@ final class KafkaProducerFiles {
    */
   private static Map<String, String> files(NewAccessKey newKey, KafkaCredentials kafka) {
     boolean hasCertificate = kafka.grantCommand().isEmpty();
+    String consumerGroup = kafka.consumerGroupPrefix() + 1;
     String common =
         """
         bootstrap.servers=%s
-        # A consumer's group.id must %s
+        # A consumer's group.id must start with %s, and differ for each instance
         %s
         """
             .formatted(
                 kafka.bootstrapServers(),
-                kafka
-                    .consumerGroupPrefix()
-                    .map("start with %s, and differ for each instance"::formatted)
-                    .orElse("be one of: " + String.join(", ", kafka.consumerGroups())),
+                kafka.consumerGroupPrefix(),
                 hasCertificate
                     ? "security.protocol=SSL"
                     : "# Add security.protocol, and the login of this producer's Kafka user.");
@@ -182,15 +169,15 @@ final class KafkaProducerFiles {
             .formatted(
                 newKey.accessKeyId(),
                 newKey.accessKeySecret(),
-                requestTopic(kafka),
+                kafka.requestTopic(),
                 String.join(",", kafka.eventTopics()),
-                kafka.consumerGroups().get(0));
+                consumerGroup);
     Map<String, String> files = new HashMap<>();
     files.put(ClientSettings.FILE, accessKeyFile);
     files.put(
         "java.properties",
         "%sgroup.id=%s\nisolation.level=read_committed\n%s"
-            .formatted(common, kafka.consumerGroups().get(0), hasCertificate ? javaSettings : ""));
+            .formatted(common, consumerGroup, hasCertificate ? javaSettings : ""));
     files.put("librdkafka.properties", common + (hasCertificate ? librdkafka : ""));
     if (hasCertificate) {
       files.putAll(
@@ -203,10 +190,6 @@ final class KafkaProducerFiles {
               kafka.privateKey()));
     }
     return files;
-  }
-
-  private static String requestTopic(KafkaCredentials kafka) {
-    return kafka.requestTopic().orElse(Topics.DEFAULT.copyRequests());
   }
 
   private static String oneLine(String pem) {

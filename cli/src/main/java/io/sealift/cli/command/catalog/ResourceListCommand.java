@@ -4,10 +4,8 @@ import io.sealift.cli.argument.RegionResolver;
 import io.sealift.cli.command.ClientCommand;
 import io.sealift.client.ApiClient;
 import io.sealift.client.ImageNames;
-import io.sealift.client.RestFailure;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.model.AccountId;
-import io.sealift.protocol.api.ApiRoute;
 import io.sealift.protocol.api.ImageName;
 import io.sealift.protocol.api.JobApi;
 import io.sealift.protocol.api.JobApi.JobsJson;
@@ -68,24 +66,6 @@ public final class ResourceListCommand extends ClientCommand {
     }
   }
 
-  /** Fetches a list. An older coordinator cannot merge the jobs of a version, and lists each. */
-  private static <A> A fetch(
-      ApiClient client, ApiRoute<ListFilter, A> route, ListFilter filter, boolean byVersion)
-      throws IOException, InterruptedException, CommandFailure {
-    try {
-      return client.call(route, byVersion ? filter.with("byVersion", true) : filter);
-    } catch (RestFailure e) {
-      if (!e.isUnknownQuery()) {
-        throw e;
-      }
-      if (filter.parameters().containsKey(NAME)) {
-        throw CommandFailure.refused(
-            "NAME: the head office cannot select jobs by name; upgrade it", e);
-      }
-      return client.call(route, filter);
-    }
-  }
-
   private void pointToHiddenJobs(List<JobJson> jobs, boolean hasName) {
     if (hasName) {
       printNote("for archived jobs: " + hints().command("job list", "--state", "archived"));
@@ -114,7 +94,8 @@ public final class ResourceListCommand extends ClientCommand {
             && !commandOutput.asJson()
             && !isArchive
             && !query.containsKey(VERSION);
-    A response = fetch(client, definition.route(), filter, byVersion);
+    A response =
+        client.call(definition.route(), byVersion ? filter.with("byVersion", true) : filter);
     if (response instanceof JobsJson firstPage && isArchive) {
       // The archive rejects requests while it is busy. Use a longer retry timeout, so that the
       // pages fetched so far are not wasted.

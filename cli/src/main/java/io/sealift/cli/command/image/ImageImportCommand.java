@@ -218,7 +218,7 @@ public final class ImageImportCommand extends AbstractJobWatchingCommand {
       request =
           BootOptions.withFindings(
               request, checks.withFirmware(source.declaredFindings()), messages());
-      request = checks.withFindings(request, messages());
+      request = checks.withFindings(request);
 
       ImportAnswer response =
           signer.isEmpty()

@@ -36,7 +36,7 @@ final class ImportDiskChecks {
   /**
    * Inspects the disks.
    *
-   * @param check the coordinator's answer to a dry run, which shows what its release understands
+   * @param check the coordinator's answer to a dry run, which lists the inherited defects
    * @param allowed the checks that the user allows to fail
    */
   ImportDiskChecks(List<LocalDisk> localDisks, ImportAnswer check, Set<DiskCheck> allowed)
@@ -61,34 +61,17 @@ final class ImportDiskChecks {
             Optional.of(true).filter(any -> FirmwareDetector.bootsBothWays(inspections.get(0))));
   }
 
-  /**
-   * Adds the findings that the coordinator compares with the version before, as far as it
-   * understands them.
-   */
-  ImportRequest withFindings(ImportRequest request, UserMessages messages)
-      throws IOException, ImageRefusedException {
-    if (!check.comparesDisks().orElse(false)) {
-      messages.accept(
-          "the head office needs an upgrade to compare the disk with the version before");
-      return request;
-    }
+  /** Adds the findings that the coordinator compares with the version before. */
+  ImportRequest withFindings(ImportRequest request) throws IOException, ImageRefusedException {
     BootFindings findings =
         inspections
             .get(0)
             .addTo(
                 request.findings().orElse(BootFindings.NONE),
                 flaws.stream().map(Flaw::defect).limit(DiskLayout.MAX_ENTRIES).toList());
-    if (check.allowedDefects().isPresent()) {
-      return request
-          .withFindings(Optional.of(findings))
-          .withAllow(Optional.of(List.copyOf(allowed)).filter(checks -> !checks.isEmpty()));
-    }
-    messages.accept(
-        "the head office needs an upgrade to compare the partitions with the version before"
-            + (allowed.isEmpty() ? "" : ", and takes only --force until then"));
     return request
-        .withFindings(Optional.of(findings.withLayout(Optional.empty())))
-        .withForce(Optional.of(true).filter(any -> allowed.size() == DiskCheck.values().length));
+        .withFindings(Optional.of(findings))
+        .withAllow(allowed.isEmpty() ? Optional.empty() : Optional.of(List.copyOf(allowed)));
   }
 
   /**
@@ -103,12 +86,12 @@ final class ImportDiskChecks {
             .findFirst();
     // The defect is the likely cause of any difference from the version before, so it is named
     // first.
-    ImportRequest uncompared = request.withForce(check.comparesDisks());
+    ImportRequest uncompared = request.withForce(Optional.of(true));
     if (flaw.isPresent()
         && client.call(TransferApi.CHECK_IMPORT, uncompared).outcome()
             == ImportAnswer.Outcome.NEW_VERSION) {
       throw new ImageRefusedException(
-          "%s, or add --allow %s".formatted(flaw.get().message(), flaw.get().check().word()));
+          "%s, or add %s".formatted(flaw.get().message(), flaw.get().check().option()));
     }
   }
 

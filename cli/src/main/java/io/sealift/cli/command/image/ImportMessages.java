@@ -3,7 +3,6 @@ package io.sealift.cli.command.image;
 import io.sealift.cli.terminal.CommandHintFormatter;
 import io.sealift.protocol.api.ImageJson;
 import io.sealift.protocol.api.ImportAnswer;
-import io.sealift.protocol.api.ImportAnswer.Outcome;
 import io.sealift.protocol.api.ImportAnswer.UnfinishedImport;
 import io.sealift.protocol.api.ImportRequest;
 import java.util.ArrayList;
@@ -23,23 +22,25 @@ record ImportMessages(ImportAnswer response, ImportRequest request, CommandHintF
    */
   List<String> decisionLines() {
     List<String> lines = new ArrayList<>(response.notices());
-    if (response.outcome() == Outcome.CONTINUES) {
-      lines.add("continuing " + version());
-    } else if (response.outcome() == Outcome.FILLS) {
-      lines.add(
-          "%s has this content, so the import fills that version in region %s, with its label, description and tags"
-              .formatted(version(), request.region()));
-    } else if (response.outcome() == Outcome.NEW_VERSION) {
-      // List other unfinished imports of this name, but do not cancel them: the user must judge
-      // whether they are abandoned or still uploading.
-      for (UnfinishedImport other : response.unfinished()) {
-        lines.add(
-            "the import of %s:%d is unfinished, too; if nobody continues it: %s"
-                .formatted(
-                    response.name(),
-                    other.version(),
-                    hints.command("job cancel", other.jobId().value())));
+    switch (response.outcome()) {
+      case CONTINUES -> lines.add("continuing " + version());
+      case FILLS ->
+          lines.add(
+              "%s has this content, so the import fills that version in region %s, with its label, description and tags"
+                  .formatted(version(), request.region()));
+      case NEW_VERSION -> {
+        // List other unfinished imports of this name, but do not cancel them: the user must judge
+        // whether they are abandoned or still uploading.
+        for (UnfinishedImport other : response.unfinished()) {
+          lines.add(
+              "the import of %s:%d is unfinished, too; if nobody continues it: %s"
+                  .formatted(
+                      response.name(),
+                      other.version(),
+                      hints.command("job cancel", other.jobId().value())));
+        }
       }
+      case UP_TO_DATE, COPIES, DISKS_NEEDED, OLDER_VERSION -> {}
     }
     return lines;
   }

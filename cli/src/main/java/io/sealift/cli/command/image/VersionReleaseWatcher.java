@@ -5,7 +5,6 @@ import io.sealift.cli.terminal.CommandHintFormatter;
 import io.sealift.cli.terminal.RegionProgress;
 import io.sealift.cli.terminal.WaitReasonTracker;
 import io.sealift.client.ApiClient;
-import io.sealift.client.RestFailure;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.client.report.ProgressDisplay;
 import io.sealift.client.report.QuantityFormat;
@@ -45,9 +44,6 @@ record VersionReleaseWatcher(
     WaitReasonTracker waitReasons,
     CommandHintFormatter hints) {
 
-  /** How many versions to fetch from an older coordinator, which cannot select one. */
-  private static final int FALLBACK_VERSION_COUNT = 100;
-
   /**
    * Waits until the version is released, and returns it. If the replication rule requires a manual
    * release, waits only until the version is ready.
@@ -57,20 +53,11 @@ record VersionReleaseWatcher(
   VersionJson await() throws IOException, InterruptedException, CommandFailure {
     Map<String, String> lastReasonByRegion = new HashMap<>();
     RetryLoop retries = new RetryLoop(SystemRuntime.INSTANCE, Backoff.POLL);
-    ListFilter byName = ListFilter.NONE.name(name.substring(name.indexOf('/') + 1));
-    ListFilter filter = byName.version(versionNumber);
+    ListFilter filter =
+        ListFilter.NONE.name(name.substring(name.indexOf('/') + 1)).version(versionNumber);
     while (true) {
-      List<NameJson> names;
-      try {
-        names =
-            client.withTimeout(ApiClient.JOB_TIMEOUT).call(VersionApi.LIST_NAMES, filter).names();
-      } catch (RestFailure e) {
-        if (!e.isUnknownQuery() || filter.equals(byName.versions(FALLBACK_VERSION_COUNT))) {
-          throw e;
-        }
-        filter = byName.versions(FALLBACK_VERSION_COUNT);
-        continue;
-      }
+      List<NameJson> names =
+          client.withTimeout(ApiClient.JOB_TIMEOUT).call(VersionApi.LIST_NAMES, filter).names();
       NameJson imageName = names.stream().findFirst().orElseThrow(() -> failure("was deleted"));
       VersionJson version =
           imageName.versions().stream()

@@ -36,8 +36,8 @@ public final class AcceptStoreCommand extends ClientCommand {
             + " versions back. For other images: "
             + hints().command("image repair", "NAME", "--region", region));
     commandOutput.line(
-        "A site behind NAT sends them through the head office's port. If it has joined with"
-            + " 0.1.0, upgrade it and repeat its join first.");
+        "A site behind NAT sends them through the head office's port. If it does not use that"
+            + " port yet, repeat its join first.");
   }
 
   /** Prints the lost images and keys that an operation reports, and its result. */

@@ -142,7 +142,7 @@ public final class ConfirmRestoreCommand extends ClientCommand {
       throws IOException, InterruptedException {
     printRecovered(after);
     Set<String> withdrawn = new HashSet<>(except);
-    after.recovered().orElse(List.of()).forEach(proof -> withdrawn.add(proof.name()));
+    after.recovered().forEach(proof -> withdrawn.add(proof.name()));
     SuspendedRightsTable remaining = new SuspendedRightsTable(after);
     commandOutput.line(
         "The restore is confirmed. Withdrawn: %d. Still suspended: %d."
@@ -152,7 +152,7 @@ public final class ConfirmRestoreCommand extends ClientCommand {
         before,
         Map.of(
             "confirmed", true,
-            "recovered", after.recovered().orElse(List.of()),
+            "recovered", after.recovered(),
             "stillSuspended", remaining.names()),
         confirmation(Optional.empty()),
         siteSync()
@@ -183,7 +183,7 @@ public final class ConfirmRestoreCommand extends ClientCommand {
   }
 
   private void printRecovered(RestoreJson restore) {
-    for (RestoreJson.RecoveredRevocation proof : restore.recovered().orElse(List.of())) {
+    for (RestoreJson.RecoveredRevocation proof : restore.recovered()) {
       if (printedRevocations.add(proof)) {
         commandOutput.line(
             "%s: has proved that %s %s was withdrawn, so it stays withdrawn"

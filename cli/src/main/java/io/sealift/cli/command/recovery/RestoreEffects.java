@@ -30,7 +30,7 @@ record RestoreEffects(RestoreJson restore) {
           withProofColumn(restore.rules().stream().map(RestoreEffects::row).toList(), 0, restore));
     }
     commandOutput.line("");
-    for (RestoreJson.ScheduledKeyDeletion key : restore.keyDeletions().orElse(List.of())) {
+    for (RestoreJson.ScheduledKeyDeletion key : restore.keyDeletions()) {
       commandOutput.line(
           "%s: encryption key %s will be deleted, at the earliest seven days after the confirmation; to keep it: %s"
               .formatted(
@@ -51,7 +51,7 @@ record RestoreEffects(RestoreJson restore) {
   }
 
   private void printReturned(CommandOutput commandOutput) {
-    List<ReturnedVersions> returned = restore.returned().orElse(List.of());
+    List<ReturnedVersions> returned = restore.returned();
     List<ReturnedVersions> listed =
         Stream.concat(
                 returned.stream().filter(name -> !name.unreleased().isEmpty()),
@@ -101,7 +101,7 @@ record RestoreEffects(RestoreJson restore) {
       List<List<String>> rows, int column, RestoreJson restore) {
     List<List<String>> result = new ArrayList<>();
     for (List<String> row : rows) {
-      boolean isDoubtful = restore.doubtful().orElse(List.of()).contains(row.get(column));
+      boolean isDoubtful = restore.doubtful().contains(row.get(column));
       result.add(
           Stream.concat(row.stream(), Stream.of(isDoubtful ? "doubtful" : "sites agree")).toList());
     }

@@ -33,8 +33,7 @@ record SuspendedRightsTable(RestoreJson restore) {
             "PROOF"),
         RestoreEffects.withProofColumn(rows(), NAME_COLUMN, restore));
     output.line("");
-    List<String> doubtful =
-        names().stream().filter(restore.doubtful().orElse(List.of())::contains).toList();
+    List<String> doubtful = names().stream().filter(restore.doubtful()::contains).toList();
     if (!doubtful.isEmpty()) {
       output.line(
           "A doubtful right may have been withdrawn after the backup. It stays suspended until you"
@@ -62,7 +61,7 @@ record SuspendedRightsTable(RestoreJson restore) {
     for (RegionId region : restore.suspendedRegions()) {
       rows.add(List.of("region", "region:" + region, "-", "its site's access to the cluster"));
     }
-    for (RestoreJson.SuspendedWebhook webhook : restore.webhooks().orElse(List.of())) {
+    for (RestoreJson.SuspendedWebhook webhook : restore.webhooks()) {
       rows.add(List.of("webhook", webhook.webhookId(), "-", "messages to " + webhook.origin()));
     }
     return rows;

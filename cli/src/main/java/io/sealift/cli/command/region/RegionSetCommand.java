@@ -304,13 +304,8 @@ public final class RegionSetCommand extends ClientCommand {
       RegionJson.SendLimit sendLimit =
           region
               .sendLimit()
-              .orElse(
-                  new RegionJson.SendLimit(
-                      BandwidthCalendar.UNLIMITED, Optional.empty(), List.of()));
+              .orElse(new RegionJson.SendLimit(BandwidthCalendar.UNLIMITED, Optional.empty()));
       print("send limit of region " + name, sendLimit.bytesPerSecond(), sendLimit.calendar());
-      for (String agent : sendLimit.ignoredBy()) {
-        warn("agent %s is too old to keep the send limit; upgrade Sealift there".formatted(agent));
-      }
     }
     if (showsAll || scrubIntervalSeconds != null || scrubBytesPerSecond != null) {
       commandOutput.line("scrub of region %s: %s".formatted(name, formatScrub(region.scrub())));

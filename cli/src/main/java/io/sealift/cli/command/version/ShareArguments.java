@@ -8,7 +8,6 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -30,21 +29,13 @@ final class ShareArguments {
   private List<String> accounts = new ArrayList<>();
 
   @Option(
-      names = {"--with", "--to", "--from", "--account"},
-      paramLabel = "ACCOUNT",
-      split = ",",
-      hidden = true,
-      description = "The same as ACCOUNT.")
-  private List<String> moreAccounts = new ArrayList<>();
-
-  @Option(
       names = {"-r", "--region"},
       paramLabel = "REGION",
       description = "Only the image of a version in this region.")
   private @Nullable String region;
 
   List<String> accounts() {
-    return Stream.concat(accounts.stream(), moreAccounts.stream()).distinct().toList();
+    return accounts.stream().distinct().toList();
   }
 
   /**

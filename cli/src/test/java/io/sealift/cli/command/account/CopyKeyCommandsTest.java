@@ -75,15 +75,6 @@ class CopyKeyCommandsTest extends WithCoordinator {
   }
 
   @Test
-  void aProducerIsRequestedWithItsPermissionWhichRelease020Refuses(@TempDir Path directory) {
-    key = MemoryCoordinator.ADMINISTRATOR;
-
-    run("account key-create alice --kafka " + directory);
-
-    assertThat(lastBody()).isEqualTo("{'allow':'COPY','kafka':true}");
-  }
-
-  @Test
   void disablingItNamesTheStoppedJobsAndTheFinishedCopies() {
     imported("web");
     use("account key-create alice --allow copy");

@@ -108,7 +108,6 @@ public record ImportsResource(TransferTicketIssuer ticketIssuer) {
     return SeedKeyRestrictions.of(state, call.account(), call.identity().scope())
         .map(key -> matcher.toResponse(key.match(request)))
         .orElseGet(matcher::dryRun)
-        .withComparesDisks(Optional.of(true))
         .withAllowedDefects(Optional.of(matcher.allowedDefects()));
   }
 

@@ -272,7 +272,6 @@ public final class ImportDecider implements Decider {
         match.notices(),
         matcher.unfinishedImports(version),
         Optional.empty(),
-        Optional.empty(),
         match.outcome() == Outcome.NEW_VERSION
             ? new NextVersionValidator(new ImageVersions(state(), nameId()), request)
                 .sharedPercent(this::isInScope)

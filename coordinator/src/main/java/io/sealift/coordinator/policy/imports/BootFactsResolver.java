@@ -63,7 +63,7 @@ final class BootFactsResolver {
                   requiredFirmware.get(),
                   evidence(requiredFirmware.get()),
                   bootModeOption(requiredFirmware.get()),
-                  request.optionThatAllows(DiskCheck.FIRMWARE)));
+                  DiskCheck.FIRMWARE.option()));
     }
   }
 

@@ -75,7 +75,7 @@ public record NextVersionValidator(ImageVersions versions, ImportRequest request
       throw RefusedException.conflict(
           "name",
           "%s; check the build, or add %s"
-              .formatted(conflict.get().evidence, request.optionThatAllows(conflict.get().check)));
+              .formatted(conflict.get().evidence, conflict.get().check.option()));
     }
     return layout
         .filter(any ->
@@ -118,7 +118,7 @@ public record NextVersionValidator(ImageVersions versions, ImportRequest request
       throw RefusedException.conflict(
           "architecture",
           "the disk's boot loader is for %s; correct the option, or add %s"
-              .formatted(detected.get(), request.optionThatAllows(DiskCheck.ARCHITECTURE)));
+              .formatted(detected.get(), DiskCheck.ARCHITECTURE.option()));
     }
   }
 
@@ -133,9 +133,7 @@ public record NextVersionValidator(ImageVersions versions, ImportRequest request
           "name",
           "%s, or import with --architecture %s %s"
               .formatted(
-                  conflict.get(),
-                  architecture.orElseThrow(),
-                  request.optionThatAllows(DiskCheck.ARCHITECTURE)));
+                  conflict.get(), architecture.orElseThrow(), DiskCheck.ARCHITECTURE.option()));
     }
   }
 
@@ -213,9 +211,7 @@ public record NextVersionValidator(ImageVersions versions, ImportRequest request
         .findFirst();
   }
 
-  /**
-   * Without {@code detectedContent}, as from a client of release 0.1.0, it compares only the sizes.
-   */
+  /** Without {@code detectedContent}, which a REST client may omit, it compares only the sizes. */
   private static Stream<Conflict> contentConflicts(
       ClusterState state,
       Optional<DiskContent> detectedContent,

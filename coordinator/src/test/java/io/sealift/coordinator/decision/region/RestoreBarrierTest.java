@@ -41,7 +41,7 @@ class RestoreBarrierTest {
 
     assertThat(web.availableIn(NORTH)).containsExactly(1);
 
-    assertThat(new RestoreStatusReader(cluster.state).read().returned().orElseThrow())
+    assertThat(new RestoreStatusReader(cluster.state).read().returned())
         .containsExactly(new RestoreJson.ReturnedVersions(ACME, "web", List.of(1), List.of(1)));
   }
 

@@ -123,7 +123,7 @@ class RevocationProofsTest {
 
     assertRevoked(true);
     assertThat(state.byPrefix(Share.KIND)).isEmpty();
-    assertThat(shown.recovered().orElseThrow())
+    assertThat(shown.recovered())
         .map(RestoreJson.RecoveredRevocation::name)
         .hasSize(3)
         .contains(KEY, "acme/web:2");
@@ -135,7 +135,7 @@ class RevocationProofsTest {
     state.regions().forEach(this::sendView);
     web.run(VersionAction.ROLLBACK, "web:2");
 
-    assertThat(restore().doubtful().orElseThrow()).contains("acme/web");
+    assertThat(restore().doubtful()).contains("acme/web");
   }
 
   @Test
@@ -144,7 +144,7 @@ class RevocationProofsTest {
     web.stores.backUp();
     state.regions().forEach(this::sendView);
 
-    assertThat(restore().doubtful().orElseThrow()).isEmpty();
+    assertThat(restore().doubtful()).isEmpty();
   }
 
   @Test
@@ -154,7 +154,7 @@ class RevocationProofsTest {
     sendView(SOUTH);
     web.down.add(SOUTH);
 
-    assertThat(restore().doubtful().orElseThrow()).contains(KEY, "acme/web");
+    assertThat(restore().doubtful()).contains(KEY, "acme/web");
     confirm();
     web.recover(SOUTH);
 
@@ -180,7 +180,7 @@ class RevocationProofsTest {
     revoke();
     sendView(SOUTH, new TextSigner(List.of(new byte[] {7})));
 
-    assertThat(restore().doubtful().orElseThrow()).contains(KEY);
+    assertThat(restore().doubtful()).contains(KEY);
     confirm();
 
     assertRevoked(false);
@@ -255,7 +255,7 @@ class RevocationProofsTest {
   }
 
   private List<String> doubtful() {
-    return new RestoreStatusReader(state).read().doubtful().orElseThrow();
+    return new RestoreStatusReader(state).read().doubtful();
   }
 
   @Test

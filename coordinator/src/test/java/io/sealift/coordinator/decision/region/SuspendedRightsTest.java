@@ -113,7 +113,7 @@ class SuspendedRightsTest {
     cluster.done(ADMIN, new Command.ConfirmRestore(List.of(), Optional.empty(), Optional.empty()));
 
     assertThat(Webhook.servedBy(cluster.state, "one")).isEmpty();
-    assertThat(new RestoreStatusReader(cluster.state).read().doubtful().orElseThrow())
+    assertThat(new RestoreStatusReader(cluster.state).read().doubtful())
         .contains("wh-kept", "wh-excepted", "wh-removed");
 
     cluster.done(ADMIN, new AccountCommand.RemoveWebhook("wh-removed"));

@@ -8,12 +8,10 @@ import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.ChannelPromise;
 import io.netty.channel.FileRegion;
 import io.netty.util.AttributeKey;
-import io.sealift.net.dial.LoopbackSockets;
 import io.sealift.runtime.telemetry.MetricNames;
 import io.vertx.core.http.HttpConnection;
 import io.vertx.core.http.HttpServerRequest;
 import io.vertx.core.net.impl.ConnectionBase;
-import java.net.InetSocketAddress;
 
 /**
  * Counts the bytes that a connection sends with {@code sendfile}, that is, without a copy in user
@@ -33,15 +31,10 @@ final class SendfileByteCounter extends ChannelOutboundHandlerAdapter {
     this.tunnelledBytes = meters.counter(MetricNames.BYTES, "path", "tunnelled");
   }
 
-  /**
-   * Notes whether the request has come through a relay. Agents before 0.3.0 send no {@code Via}.
-   */
+  /** Notes whether the request has come through a relay. */
   void notePathOf(HttpServerRequest request) {
     if (request.connection() instanceof ConnectionBase base) {
-      boolean isFromLocalTunnel =
-          base.channel().remoteAddress() instanceof InetSocketAddress peer
-              && LoopbackSockets.isCallerAddress(peer.getAddress());
-      base.channel().attr(IS_RELAYED).set(isFromLocalTunnel || request.headers().contains("Via"));
+      base.channel().attr(IS_RELAYED).set(request.headers().contains("Via"));
     }
   }
 

@@ -110,8 +110,6 @@ final class HostileSite implements AutoCloseable {
               Optional.empty(),
               Optional.empty(),
               Optional.empty(),
-              Optional.empty(),
-              Optional.empty(),
               Optional.empty()));
     }
   }

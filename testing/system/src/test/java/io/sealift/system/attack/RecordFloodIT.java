@@ -122,8 +122,6 @@ class RecordFloodIT {
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
                 Optional.empty()));
   }
 

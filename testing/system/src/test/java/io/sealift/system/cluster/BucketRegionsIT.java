@@ -283,7 +283,7 @@ class BucketRegionsIT {
     String image = client.importImage(source, "limited-" + source, disk);
     try {
       JsonNode set = cluster.run("region", "set", source, "--max-send-rate", "off");
-      assertThat(set.at("/regions/0/sendLimit/ignoredBy").toString()).isEqualTo("[]");
+      assertThat(set.at("/regions/0/sendLimit/bytesPerSecond").toString()).isEqualTo("0");
       assertThat(client.exportImage(image, source, work.resolve(source + "-limited.raw")))
           .hasSameBinaryContentAs(disk);
       cluster.run("region", "set", source, "--max-send-rate", "256KiB");

@@ -32,7 +32,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -284,7 +283,6 @@ class IdleSiteIT {
     simulated.add(reporter);
     AgentRegistered agent =
         real.withRegion(region)
-            .withReadsPeers(Optional.of(true))
             .withAgentId(AgentId.of(region, 1))
             .withControlEndpoint(
                 number < 16 ? real.controlEndpoint() : new Endpoint(SiteNetwork.UNREACHABLE, 9102));

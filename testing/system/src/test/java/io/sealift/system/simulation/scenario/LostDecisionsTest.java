@@ -45,7 +45,7 @@ class LostDecisionsTest extends JoinedClusterScenario {
     assertThat(files).exists();
     awaitAt(shop(), 1);
     RestoreJson restore = office.call(RecoveryApi.GET_RESTORE);
-    assertThat(restore.returned().orElseThrow().get(0).versions()).containsExactly(1);
+    assertThat(restore.returned().get(0).versions()).containsExactly(1);
     assertThat(restore.rules().get(0).expiring()).containsExactly(1);
   }
 
@@ -115,7 +115,7 @@ class LostDecisionsTest extends JoinedClusterScenario {
     assertThat(restoredAt()).isAfter(first);
     assertThatThrownBy(() -> office.call(stolen, RegionApi.LIST_REGIONS))
         .isInstanceOf(RestFailure.class);
-    assertThat(office.call(RecoveryApi.GET_RESTORE).doubtful().orElseThrow()).contains(other.id());
+    assertThat(office.call(RecoveryApi.GET_RESTORE).doubtful()).contains(other.id());
 
     operator.confirmRestore();
 
@@ -176,7 +176,7 @@ class LostDecisionsTest extends JoinedClusterScenario {
     cluster.run(SETTLING);
 
     operator.loseJournalAndRebuild();
-    assertThat(office.call(RecoveryApi.GET_RESTORE).returned().orElseThrow().get(0).unreleased())
+    assertThat(office.call(RecoveryApi.GET_RESTORE).returned().get(0).unreleased())
         .containsExactly(3);
     assertThat(latest()).contains(2);
     replicate(Map.of("allRegions", true));
