@@ -78,7 +78,7 @@ public final class FakeAgent implements AutoCloseable {
   public volatile Start atStart = channel -> true;
 
   /** Whether uploads ask for a patch, whatever their mode is. */
-  public volatile boolean alwaysWantsUnits;
+  public volatile boolean alwaysWantsWindows;
 
   /** The first step of an upload. */
   @FunctionalInterface
@@ -352,7 +352,7 @@ public final class FakeAgent implements AutoCloseable {
               SystemRuntime.INSTANCE, source.hashes(), writer, buffer, StopSignal.NONE);
       receiver.reuseLocalBlocks(base);
       // It measures nothing, because a busy machine must not look like a slow link.
-      if ((transfer == TransferMode.COMPACT || alwaysWantsUnits) && !receiver.missing().isEmpty()) {
+      if ((transfer == TransferMode.COMPACT || alwaysWantsWindows) && !receiver.missing().isEmpty()) {
         source.receivePatch(
             receiver,
             base,

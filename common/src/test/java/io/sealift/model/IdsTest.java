@@ -20,7 +20,7 @@ class IdsTest {
         kind(CopyJobId.PREFIX, CopyJobId::new),
         kind(ImageId.PREFIX, ImageId::new),
         kind(KeyId.PREFIX, KeyId::new),
-        kind(DataKeyId.PREFIX, DataKeyId::new),
+        kind(SealId.PREFIX, SealId::new),
         kind(SnapshotId.PREFIX, SnapshotId::new),
         kind(TaskId.PREFIX, TaskId::new));
   }

@@ -41,24 +41,24 @@ class BadPatchTest extends WithTwoVersions {
     start(ONE, disk -> TwoVersions.moved(disk, SHIFT));
   }
 
-  /** Returns a unit that copies old bytes: no dictionary, one step, and no frame. */
+  /** Returns a window that copies old bytes: no dictionary, one step, and no frame. */
   private static byte[] copying(int length, int from) {
-    ByteArrayOutputStream unit = new ByteArrayOutputStream();
+    ByteArrayOutputStream window = new ByteArrayOutputStream();
     for (int number : new int[] {0, 4 * length, 2 * from, 0}) {
       int left = number;
       for (; left > 0x7F; left >>>= 7) {
-        unit.write((left & 0x7F) | 0x80);
+        window.write((left & 0x7F) | 0x80);
       }
-      unit.write(left);
+      window.write(left);
     }
-    return unit.toByteArray();
+    return window.toByteArray();
   }
 
   /**
-   * Stores an authentic patch in the north, with the hashes of this disk and units for its first
+   * Stores an authentic patch in the north, with the hashes of this disk and windows for its first
    * blocks.
    */
-  private void forge(PatchKind kind, byte[] claimed, byte[]... units) throws Exception {
+  private void forge(PatchKind kind, byte[] claimed, byte[]... windows) throws Exception {
     TransferCache cache = cluster.north.services.store().cache();
     Path path =
         kind == PatchKind.SHARED
@@ -76,13 +76,13 @@ class BadPatchTest extends WithTwoVersions {
                     snapshot.dataKey(), snapshot.manifest().context(), secret),
                 0,
                 0)) {
-      for (byte[] unit : units) {
+      for (byte[] window : windows) {
         BlockSet block = hashes.blocks().and(BitSet.valueOf(new long[] {1L << places.size()}));
         PatchTable.WindowLocation place =
             PatchTable.WindowLocation.at(
-                new PatchTable(hashes, places).fileLength(), block, unit.length);
+                new PatchTable(hashes, places).fileLength(), block, window.length);
         places.add(place);
-        writer.write(place, new PatchWindow(block, unit));
+        writer.write(place, new PatchWindow(block, window));
       }
       writer.complete(new PatchTable(hashes, places));
     }
@@ -93,7 +93,7 @@ class BadPatchTest extends WithTwoVersions {
   }
 
   @Test
-  void aDamagedHeadCostsOnlyASurvey() throws Exception {
+  void aDamagedHeadCostsOnlyAFingerprintExchange() throws Exception {
     startShifted();
     versions.copyTo(cluster.south);
     SealedCopyTest.flip(versions.sharedPatch(0), 40);
@@ -112,7 +112,7 @@ class BadPatchTest extends WithTwoVersions {
   }
 
   @Test
-  void aDamagedUnitCostsOnlyItsBlocks() throws Exception {
+  void aDamagedWindowCostsOnlyItsBlocks() throws Exception {
     startShifted();
     forge(
         PatchKind.SHARED,
@@ -145,7 +145,7 @@ class BadPatchTest extends WithTwoVersions {
   }
 
   @Test
-  void aUnitWithWrongBytesOrTooManyIsReplacedByItsBlocks() throws Exception {
+  void aWindowWithWrongBytesOrTooManyIsReplacedByItsBlocks() throws Exception {
     startShifted();
     forge(
         PatchKind.SHARED,
@@ -159,14 +159,14 @@ class BadPatchTest extends WithTwoVersions {
   }
 
   @Test
-  void aPatchWithAUnitThatIsLongerThanItsBlocksIsRefused() throws Exception {
+  void aPatchWithAWindowThatIsLongerThanItsBlocksIsRefused() throws Exception {
     startShifted();
     forge(PatchKind.SHARED, versions.newer, Arrays.copyOf(copying(BLOCK, SHIFT), BLOCK + 1));
 
     assertThat(versions.requestsOfCopy()).containsExactly("patches", "surveyed-patches");
   }
 
-  /** The unit matches the hash in its own table, but the table does not match the digest. */
+  /** The window matches the hash in its own table, but the table does not match the digest. */
   @Test
   void aPatchForAnotherDiskIsRefused() throws Exception {
     startShifted();
@@ -185,7 +185,7 @@ class BadPatchTest extends WithTwoVersions {
       throws Exception {
     start(ONE, disk -> TwoVersions.moved(disk, shift));
     cluster.baseAtSource = Optional.empty();
-    forge(PatchKind.SURVEYED, versions.newer, copying(BLOCK, shift));
+    forge(PatchKind.FINGERPRINT_BASED, versions.newer, copying(BLOCK, shift));
 
     assertThat(wholeBlocksOfCopy()).isEqualTo(wholeBlocks);
     assertThat(cluster.north.patchedSegments()).isZero();
@@ -193,7 +193,7 @@ class BadPatchTest extends WithTwoVersions {
 
   @ParameterizedTest
   @CsvSource({"100, 0", "101, 1"})
-  void aHubPassesOnAPatchOnlyIfAllItsUnitsWereRight(int guess, int computed) throws Exception {
+  void aHubPassesOnAPatchOnlyIfAllItsWindowsWereRight(int guess, int computed) throws Exception {
     startShifted();
     TestRegion west = versions.west(versions.older);
     forge(PatchKind.SHARED, versions.newer, copying(BLOCK, SHIFT), copying(BLOCK, BLOCK + guess));

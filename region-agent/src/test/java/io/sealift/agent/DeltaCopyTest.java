@@ -169,7 +169,7 @@ class DeltaCopyTest {
     long transferred =
         segments(cluster.south, copy).stream().mapToLong(SegmentSealed::transferredBytes).sum();
     sent += transferred;
-    // The answers of a survey cross in the other direction.
+    // The answers of a fingerprint exchange cross in the other direction.
     if (cluster.transfer == TransferMode.PLAIN || cluster.baseAtSource.isPresent()) {
       cluster.north.awaitSent(sent);
     }
@@ -253,7 +253,7 @@ class DeltaCopyTest {
             .as("seed %d, %s", seed, change)
             .isLessThanOrEqualTo(changedBytes(old, disk) + segments * HEAD);
       } else {
-        // Each segment has two heads, the prints of 16 pages, and a unit with padding.
+        // Each segment has two heads, the prints of 16 pages, and a window with padding.
         assertThat(transferred)
             .as("seed %d, %s", seed, change)
             .isLessThanOrEqualTo(

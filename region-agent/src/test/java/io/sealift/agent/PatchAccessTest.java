@@ -106,13 +106,13 @@ class PatchAccessTest extends WithTwoVersions {
   }
 
   @Test
-  void neitherTheOlderVersionAloneNorTheSecretOfASurveyOpensThePatch() throws Exception {
+  void neitherTheOlderVersionAloneNorTheSecretOfAFingerprintExchangeOpensThePatch() throws Exception {
     start(SMALL, TwoVersions::touched);
     byte[] head = head(BlockPortUrlPath.Kind.PATCHES, PAIR);
 
     assertThatThrownBy(() -> open(head, KEPT, cluster.south, PatchKind.SHARED))
         .isInstanceOf(EnvelopeException.class);
-    assertThatThrownBy(() -> open(head, NEW, cluster.south, PatchKind.SURVEYED))
+    assertThatThrownBy(() -> open(head, NEW, cluster.south, PatchKind.FINGERPRINT_BASED))
         .isInstanceOf(EnvelopeException.class);
   }
 
@@ -123,10 +123,10 @@ class PatchAccessTest extends WithTwoVersions {
     cluster.baseAtSource = Optional.empty();
     versions.copyTo(cluster.south);
     var onlyAtSite = Optional.of(new TransferTicket.PatchBase(OLD, Optional.empty()));
-    assertThat(head(BlockPortUrlPath.Kind.SURVEYED_PATCHES, onlyAtSite)).hasSize(HEAD);
+    assertThat(head(BlockPortUrlPath.Kind.FINGERPRINT_BASED_PATCHES, onlyAtSite)).hasSize(HEAD);
 
     for (BlockPortUrlPath.Kind kind :
-        List.of(BlockPortUrlPath.Kind.PATCHES, BlockPortUrlPath.Kind.SURVEYED_PATCHES)) {
+        List.of(BlockPortUrlPath.Kind.PATCHES, BlockPortUrlPath.Kind.FINGERPRINT_BASED_PATCHES)) {
       assertThatThrownBy(() -> head(kind, Optional.empty()))
           .hasMessageEndingWith("the ticket names no older version");
     }
@@ -191,7 +191,7 @@ class PatchAccessTest extends WithTwoVersions {
    * disk.
    */
   @Test
-  void theSurveyOfAHostileSiteChangesNoOtherSitesPatch() throws Exception {
+  void theFingerprintExchangeOfAHostileSiteChangesNoOtherSitesPatch() throws Exception {
     start(SMALL, disk -> TwoVersions.moved(disk, 150 * 4096));
     cluster.baseAtSource = Optional.empty();
     versions.copyTo(versions.west(other));

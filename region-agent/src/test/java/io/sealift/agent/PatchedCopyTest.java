@@ -123,7 +123,7 @@ class PatchedCopyTest extends WithTwoVersions {
 
   /** A new build of an image has most of its files, but at other places. */
   @Test
-  void pagesThatMovedDoNotCrossAgainUnlessTheyAreDamaged() throws Exception {
+  void pagesThatMovedAreNotSentAgainUnlessTheyAreDamaged() throws Exception {
     start(SMALL, disk -> TwoVersions.moved(disk, 150 * 4096));
     assertThat(versions.copyTo(cluster.south)).isLessThan(LITTLE);
 
@@ -150,7 +150,7 @@ class PatchedCopyTest extends WithTwoVersions {
   }
 
   @Test
-  void aSourceWithoutTheOlderVersionSurveysTheSite() throws Exception {
+  void aSourceWithoutTheOlderVersionUsesTheSitesFingerprints() throws Exception {
     start(SMALL, disk -> TwoVersions.moved(disk, 150 * 4096));
     cluster.north.services.store().delete(KEPT);
     cluster.baseAtSource = Optional.empty();
@@ -171,7 +171,7 @@ class PatchedCopyTest extends WithTwoVersions {
   }
 
   @Test
-  void aSourceThatHasLostTheOlderVersionMeanwhileSurveysTheSite() throws Exception {
+  void aSourceThatHasLostTheOlderVersionMeanwhileUsesTheSitesFingerprints() throws Exception {
     start(SMALL, disk -> TwoVersions.moved(disk, 100));
     // The source then has the older version's manifest in its cache.
     versions.copyTo(cluster.south);
@@ -217,7 +217,7 @@ class PatchedCopyTest extends WithTwoVersions {
   }
 
   @Test
-  void aFirstCopyUsesNoPatchAndCrossesAsItIsStored() throws Exception {
+  void aFirstCopyUsesNoPatchAndIsSentAsItIsStored() throws Exception {
     start(SMALL, disk -> TestDisk.words(disk.length, 5));
     cluster.base = Optional.empty();
 
@@ -258,7 +258,7 @@ class PatchedCopyTest extends WithTwoVersions {
 
   @Test
   @Timeout(60)
-  void aMakerThatHangsIsGivenUp() throws Exception {
+  void aPatchComputationThatHangsIsAbandoned() throws Exception {
     start(SMALL, TwoVersions::touched);
     CountDownLatch hangs = new CountDownLatch(1);
     Semaphore returns = new Semaphore(0);
@@ -291,7 +291,7 @@ class PatchedCopyTest extends WithTwoVersions {
   }
 
   @Test
-  void anErrorInAMakerReachesTheWaitingSite() throws Exception {
+  void anErrorInThePatchComputationReachesTheWaitingSite() throws Exception {
     start(SMALL, TwoVersions::touched);
 
     try (PatchService patches =

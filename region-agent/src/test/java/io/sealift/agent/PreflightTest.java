@@ -4,7 +4,7 @@ import static io.sealift.agent.FakeCoordinator.expect;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.agent.store.SegmentStore;
-import io.sealift.model.DataKeyId;
+import io.sealift.model.SealId;
 import io.sealift.model.FailureCode;
 import io.sealift.model.KeyId;
 import io.sealift.model.KeyReference;
@@ -92,14 +92,14 @@ class PreflightTest {
   @Test
   void aSourceThatIsGoneIsRefusedInPreflight() throws Exception {
     SourceSnapshot nothing =
-        new SourceSnapshot(cluster.north.region, new SnapshotId("s-none"), new DataKeyId("c-none"));
+        new SourceSnapshot(cluster.north.region, new SnapshotId("s-none"), new SealId("c-none"));
     assertThat(preflight(KeyReference.DEFAULT, nothing).code()).isEqualTo(FailureCode.SOURCE_GONE);
   }
 
   @Test
   void aRegionWithoutLiveAgentsIsUnreachable() throws Exception {
     SourceSnapshot nowhere =
-        new SourceSnapshot(new RegionId("west"), new SnapshotId("s-none"), new DataKeyId("c-none"));
+        new SourceSnapshot(new RegionId("west"), new SnapshotId("s-none"), new SealId("c-none"));
     AttemptFailed failed = preflight(KeyReference.DEFAULT, nowhere);
     assertThat(failed.code()).isEqualTo(FailureCode.SOURCE_UNREACHABLE);
     assertThat(failed.reason().text()).isEqualTo("cannot reach region west: it has no live agent");

@@ -7,7 +7,7 @@ import io.sealift.agent.attempt.ReportFailedException;
 import io.sealift.agent.envelope.SegmentEncryptor;
 import io.sealift.agent.transfer.FaultProxy;
 import io.sealift.model.CopyJobId;
-import io.sealift.model.DataKeyId;
+import io.sealift.model.SealId;
 import io.sealift.model.FailureCode;
 import io.sealift.model.KeyReference;
 import io.sealift.model.SnapshotGeometry;
@@ -135,7 +135,7 @@ class SealedCopyTest {
     SourceSnapshot source = imported();
     cluster.copied(cluster.south, KeyReference.SERVICE, plan("s-copy", source), receipts());
     List<SegmentSealed> sealed = cluster.south.reporter.published(SegmentSealed.class);
-    DataKeyId sealId =
+    SealId sealId =
         cluster.south.reporter.published(TargetPrepared.class).get(0).snapshots().get(0).sealId();
     SourceSnapshot second =
         new SourceSnapshot(cluster.south.region, new SnapshotId("s-copy"), sealId);

@@ -13,7 +13,7 @@ import io.sealift.agent.kms.local.KeyRingSettings;
 import io.sealift.agent.testing.LoneKms;
 import io.sealift.model.AccountId;
 import io.sealift.model.CopyJobId;
-import io.sealift.model.DataKeyId;
+import io.sealift.model.SealId;
 import io.sealift.model.KeyId;
 import io.sealift.model.KeyReference;
 import io.sealift.model.RandomIdSource;
@@ -44,7 +44,7 @@ class KeyRingRestorerTest {
   private static final KeyId KEY = new KeyId("key-a");
   private static final AccountId OWNER = new AccountId("acme");
   private static final EncryptionContext CONTEXT =
-      new EncryptionContext(SOUTH, new SnapshotId("s-1"), new DataKeyId("c-1"));
+      new EncryptionContext(SOUTH, new SnapshotId("s-1"), new SealId("c-1"));
 
   @TempDir private Path home;
 

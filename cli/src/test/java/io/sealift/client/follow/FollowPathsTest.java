@@ -27,7 +27,7 @@ class FollowPathsTest {
           Optional.empty());
 
   @Test
-  void withoutAnyHomeTheWorkingDirectoryIsNoCache() {
+  void withoutAHomeTheWorkingDirectoryIsNotUsedAsTheCache() {
     assertThatThrownBy(() -> new FollowPaths(Map.of(), "?").workDirectory(ENTRY))
         .isInstanceOf(CommandFailure.class)
         .hasMessageContaining("set HOME or XDG_CACHE_HOME");
@@ -39,7 +39,7 @@ class FollowPathsTest {
     "HOME, /home/anna, ?, /home/anna/.cache",
     "HOME, '', /home/entry, /home/entry/.cache"
   })
-  void aVariableOrTheUserEntryNamesTheCache(String name, String value, String userHome, Path cache)
+  void theCacheDirectoryComesFromTheEnvironmentOrTheUsersHome(String name, String value, String userHome, Path cache)
       throws CommandFailure {
     assertThat(new FollowPaths(Map.of(name, value), userHome).workDirectory(ENTRY))
         .isEqualTo(cache.resolve("sealift/follow").resolve(ENTRY.id()));

@@ -63,7 +63,7 @@ final class PassTriggerTest {
   }
 
   @Test
-  void newsStartAPassAtOnceAndAKilledOneIsRepeatedAfterFiveMinutes() {
+  void aChangeStartsAPassAtOnceAndAKilledPassIsRepeatedAfterFiveMinutes() {
     assertThat(starts(offer("2"), 1, 7)).containsExactly(1, 6);
     assertThat(starts(offer("3"), 8, 9)).containsExactly(8);
   }

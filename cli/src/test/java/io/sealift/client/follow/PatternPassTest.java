@@ -241,7 +241,7 @@ final class PatternPassTest {
   }
 
   @Test
-  void anEntryForOneNameWins() throws Exception {
+  void anEntryForOneNameTakesPrecedenceOverThePattern() throws Exception {
     pass(tills(1, 3));
     otherEntries = List.of(entry("till-1", "till-1"), entry("till-2", "base"));
 

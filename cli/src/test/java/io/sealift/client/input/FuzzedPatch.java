@@ -70,7 +70,7 @@ final class FuzzedPatch {
         GEOMETRY);
   }
 
-  /** Applies a unit of the first segment. The first byte chooses what its sender may use. */
+  /** Applies a window of the first segment. The first byte chooses what its sender may use. */
   static byte[] apply(byte[] input) throws FailureException, MessageFormatException {
     PatchWindow window =
         PatchWindow.decode(GEOMETRY, 0, Arrays.copyOfRange(input, 1, input.length));
@@ -78,24 +78,24 @@ final class FuzzedPatch {
         .apply(window, new PatchBuffers());
   }
 
-  /** Gives a survey these answers, and makes units from its prints, which must be well-formed. */
+  /** Gives a fingerprint exchange these answers, and makes windows from its prints, which must be well-formed. */
   static List<PatchWindow> accept(byte[] input) throws FailureException, MessageFormatException {
-    try (FingerprintExchange exchange = survey(reuse(input))) {
+    try (FingerprintExchange exchange = startExchange(reuse(input))) {
       for (byte[] answer : messages(input)) {
         exchange.accept(answer, NEWER::hashes);
       }
-      List<PatchWindow> units =
-          exchange.nextRequest().isEmpty() ? units(exchange, DeltaBase.none()) : List.of();
-      for (PatchWindow window : units) {
+      List<PatchWindow> windows =
+          exchange.nextRequest().isEmpty() ? windows(exchange, DeltaBase.none()) : List.of();
+      for (PatchWindow window : windows) {
         try {
           var _ =
               new PatchApplier(DeltaBase.none(), reuse(input), StopSignal.NONE)
                   .apply(window, new PatchBuffers());
         } catch (MessageFormatException e) {
-          throw new AssertionError("the maker's own unit is refused", e);
+          throw new AssertionError("the maker's own window is refused", e);
         }
       }
-      return units;
+      return windows;
     }
   }
 
@@ -114,37 +114,37 @@ final class FuzzedPatch {
       throws FailureException, MessageFormatException {
     List<byte[]> questions = new ArrayList<>();
     List<byte[]> answers = new ArrayList<>();
-    try (FingerprintExchange exchange = survey(reuse)) {
+    try (FingerprintExchange exchange = startExchange(reuse)) {
       for (var next = exchange.nextRequest(); next.isPresent(); next = exchange.nextRequest()) {
         questions.add(next.get());
         answers.add(answers(reuse).respond(next.get()));
         exchange.accept(answers.getLast(), NEWER::hashes);
       }
       DeltaBase base = reuse == ReuseGranularity.ANY_BYTES ? DeltaBase.of(OLDER) : DeltaBase.none();
-      byte[] unit = units(exchange, base).get(0).encode();
+      byte[] window = windows(exchange, base).get(0).encode();
       // Without the padding, more changes hit the plan and the frame.
-      int length = Math.min(unit.length, BitSet.valueOf(unit).length() / Byte.SIZE + 8);
+      int length = Math.min(window.length, BitSet.valueOf(window).length() / Byte.SIZE + 8);
       return Map.of(
           FuzzedParser.UNIT,
-              ByteBuffer.allocate(1 + length).put(code(reuse)).put(unit, 0, length).array(),
+              ByteBuffer.allocate(1 + length).put(code(reuse)).put(window, 0, length).array(),
           FuzzedParser.SURVEY_QUESTIONS, input(reuse, questions),
           FuzzedParser.SURVEY_ANSWERS, input(reuse, answers));
     }
   }
 
-  private static List<PatchWindow> units(FingerprintExchange exchange, DeltaBase base)
+  private static List<PatchWindow> windows(FingerprintExchange exchange, DeltaBase base)
       throws FailureException {
     Optional<DeltaBaseIndex> pages =
         exchange.table().isEmpty()
             ? Optional.empty()
             : Optional.of(new DeltaBaseIndex(exchange.table().get(), 1 << 20, StopSignal.NONE));
-    List<PatchWindow> units = new ArrayList<>();
+    List<PatchWindow> windows = new ArrayList<>();
     new PatchEncoder(NEWER, pages, base, StopSignal.NONE)
-        .encode(NEWER.dataBlocks(0), new PatchBuffers()::lend, units::add);
-    return units;
+        .encode(NEWER.dataBlocks(0), new PatchBuffers()::lend, windows::add);
+    return windows;
   }
 
-  private static FingerprintExchange survey(ReuseGranularity reuse) throws FailureException {
+  private static FingerprintExchange startExchange(ReuseGranularity reuse) throws FailureException {
     DiskHashes hashes =
         new DiskHashes(
             GEOMETRY,

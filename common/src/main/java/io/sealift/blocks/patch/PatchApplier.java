@@ -72,11 +72,11 @@ public record PatchApplier(DeltaBase base, ReuseGranularity reuse, StopSignal st
               .decompressByteArray(
                   newBytes, 0, length, frame.array(), frame.position(), frame.remaining());
       if (decompressedBytes != length) {
-        throw new MessageFormatException("a unit of the patch has too few new bytes");
+        throw new MessageFormatException("a patch window has too few new bytes");
       }
       return newBytes;
     } catch (ZstdException e) {
-      throw new MessageFormatException("a unit of the patch has a malformed frame", e);
+      throw new MessageFormatException("a patch window has a malformed frame", e);
     }
   }
 }

@@ -186,7 +186,7 @@ record PatchWindowHeader(List<PatchInstruction> dictionary, List<PatchInstructio
 
   private static void require(boolean condition, String problem) throws MessageFormatException {
     if (!condition) {
-      throw new MessageFormatException("a unit of the patch " + problem);
+      throw new MessageFormatException("a patch window " + problem);
     }
   }
 }

@@ -97,7 +97,7 @@ public final class ChannelSegmentSource implements SegmentSource {
           window.isPresent();
           window = nextWindow(responder)) {
         if (!window.get().blocks().without(pendingBlocks.toBitSet()).isEmpty()) {
-          throw new MessageFormatException("a unit has blocks that are not wanted");
+          throw new MessageFormatException("a patch window has blocks that are not wanted");
         }
         pendingBlocks = pendingBlocks.without(window.get().blocks().toBitSet());
         meter.transferred(window.get().bytes().length);
@@ -122,7 +122,7 @@ public final class ChannelSegmentSource implements SegmentSource {
       channel.send(Kind.ANSWER, response);
       meter.transferred(response.length);
     }
-    if (message.kind() != Kind.UNIT) {
+    if (message.kind() != Kind.WINDOW) {
       throw SealedChannel.unexpected(message.kind());
     }
     return message.bytes().length == 0

@@ -86,7 +86,7 @@ public final class SealedChannel implements AutoCloseable {
     /** The receiver sends a bitmap of blocks that it wants as a patch, which may omit some. */
     WANT_UNITS(4),
     /** Carries one {@link PatchWindow}. An empty message of this kind ends the patch. */
-    UNIT(5),
+    WINDOW(5),
     /** The receiver's last message: it has all blocks. */
     DONE(6),
     /** The agent aborts the transfer, with an HTTP status (2 bytes) and the reason as text. */
@@ -349,7 +349,7 @@ public final class SealedChannel implements AutoCloseable {
     // Send keep-alives while receiving a large message. On a slow link that can take minutes,
     // and the peer, which has finished writing, would time out waiting for our response.
     StopSignal stopSignal =
-        kind == Kind.BLOCK || kind == Kind.UNIT || kind == Kind.ANSWER ? keepAliveSignal() : stop;
+        kind == Kind.BLOCK || kind == Kind.WINDOW || kind == Kind.ANSWER ? keepAliveSignal() : stop;
     transport.read(
         receiveBuffer,
         length + TransferCipher.TAG_LENGTH,

@@ -189,7 +189,7 @@ public final class SegmentReceiver {
           LOGGER
               .atWarn()
               .addKeyValue("reason", e.getMessage())
-              .log("a unit is refused, fetching its blocks whole");
+              .log("a patch window is refused, fetching its blocks whole");
         }
       });
       return missing().and(window.blocks().toBitSet()).isEmpty();

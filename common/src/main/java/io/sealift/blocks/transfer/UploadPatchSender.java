@@ -61,10 +61,10 @@ public final class UploadPatchSender implements AutoCloseable {
             pool.lenderFor(keepAlive),
             window -> {
               channel.requireNoRefusal();
-              channel.send(Kind.UNIT, window.encode());
+              channel.send(Kind.WINDOW, window.encode());
               meter.transferred(window.bytes().length);
             });
-    channel.send(Kind.UNIT, new byte[0]);
+    channel.send(Kind.WINDOW, new byte[0]);
   }
 
   private Optional<DeltaBaseIndex> loadBaseIndex(SealedChannel channel, SegmentSender.Meter meter)

@@ -1,7 +1,7 @@
 package io.sealift.protocol.message;
 
-import io.sealift.model.DataKeyId;
 import io.sealift.model.RegionId;
+import io.sealift.model.SealId;
 import io.sealift.model.SnapshotId;
 
 /**
@@ -9,4 +9,4 @@ import io.sealift.model.SnapshotId;
  *
  * @param sealId the id of that snapshot's data key
  */
-public record SourceSnapshot(RegionId region, SnapshotId snapshotId, DataKeyId sealId) {}
+public record SourceSnapshot(RegionId region, SnapshotId snapshotId, SealId sealId) {}

@@ -30,15 +30,15 @@ class AnyOffsetTest {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 63, 2048, PAGE - 1, BLOCK + 7})
-  void onlyTheNewBytesCross(int distance) throws Exception {
-    assertThat(MemoryPatch.cost(older, movedBy(distance), Knowledge.SURVEY))
+  void onlyTheNewBytesAreTransferred(int distance) throws Exception {
+    assertThat(MemoryPatch.cost(older, movedBy(distance), Knowledge.FINGERPRINTS))
         .isLessThan(distance + PAGE + OVERHEAD);
   }
 
   @Test
-  void itFindsTheLastPageOfADiskWithAnOddSize() throws Exception {
+  void theLastPageOfADiskWithAnOddSizeIsFound() throws Exception {
     MemoryDisk newer = new MemoryDisk(SEGMENT - 1536).copy(0, SEGMENT - 1536, older, 1536);
-    PatchWindow window = MemoryPatch.of(older, newer, Knowledge.SURVEY).units().get(0);
+    PatchWindow window = MemoryPatch.of(older, newer, Knowledge.FINGERPRINTS).windows().get(0);
 
     assertThat(
             PatchWindowHeader.decode(
@@ -53,7 +53,7 @@ class AnyOffsetTest {
   void damageInTheOlderVersionCostsOnlyItsPages() throws Exception {
     MemoryDisk newer = movedBy(100);
 
-    assertThat(MemoryPatch.cost(older.damage(5), newer, Knowledge.SURVEY))
+    assertThat(MemoryPatch.cost(older.damage(5), newer, Knowledge.FINGERPRINTS))
         .isBetween((long) BLOCK, (long) BLOCK + 2 * PAGE + OVERHEAD);
   }
 
@@ -90,7 +90,7 @@ class AnyOffsetTest {
       return new SegmentReceiver(
               SystemRuntime.INSTANCE, claimed.hashes(0), block -> {}, buffer, StopSignal.NONE)
           .apply(
-              MemoryPatch.unit(claimed.geometry(), 1, header, new byte[0]),
+              MemoryPatch.window(claimed.geometry(), 1, header, new byte[0]),
               new PatchApplier(older.asOlder(), reuse, StopSignal.NONE),
               new PatchBuffers()::lend);
     }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.sealift.model.StopSignal;
 import org.junit.jupiter.api.Test;
 
-/** The work that a hostile unit can cause at its receiver. */
+/** The work that a hostile window can cause at its receiver. */
 class DeltaBaseReadBatchTest {
   @Test
   void runsThatOverlapReadEachBlockOnce() throws Exception {

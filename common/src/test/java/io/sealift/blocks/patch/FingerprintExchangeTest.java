@@ -39,8 +39,8 @@ class FingerprintExchangeTest {
   }
 
   /** Returns the blocks whose prints the sender gets. */
-  private long[] surveyed(MemoryDisk disk) throws Exception {
-    try (FingerprintExchange exchange = MemoryPatch.survey(disk, ReuseGranularity.ANY_BYTES)) {
+  private long[] exchanged(MemoryDisk disk) throws Exception {
+    try (FingerprintExchange exchange = MemoryPatch.startExchange(disk, ReuseGranularity.ANY_BYTES)) {
       var _ = MemoryPatch.complete(exchange, responder, disk::hashes);
       return exchange.table().orElseThrow().blocks();
     }
@@ -48,26 +48,26 @@ class FingerprintExchangeTest {
 
   @Test
   void aSmallChangeOfALargeDiskAsksOnlyForItsBlocks() throws Exception {
-    assertThat(surveyed(older.twin().put(5 * BLOCK, 1, 2).put(70 * BLOCK, PAGE, 3)))
+    assertThat(exchanged(older.twin().put(5 * BLOCK, 1, 2).put(70 * BLOCK, PAGE, 3)))
         .containsExactly(5, 70);
   }
 
   @Test
   void aLargeChangeAlsoAsksForTheUnchangedBlocks() throws Exception {
-    assertThat(surveyed(older.twin().put(0, SEGMENT, 2))).hasSize(SIZE / BLOCK);
+    assertThat(exchanged(older.twin().put(0, SEGMENT, 2))).hasSize(SIZE / BLOCK);
   }
 
   @Test
-  void anEqualDiskAsksForNoPrints() throws Exception {
-    assertThat(surveyed(older.twin())).isEmpty();
+  void anEqualDiskNeedsNoFingerprints() throws Exception {
+    assertThat(exchanged(older.twin())).isEmpty();
   }
 
   @Test
-  void aReceiverWithoutAnOlderVersionEndsTheSurvey() throws Exception {
+  void aReceiverWithoutAnOlderVersionEndsTheFingerprintExchange() throws Exception {
     FingerprintResponder none =
         new FingerprintResponder(
             DeltaBase.none(), MemoryPatch.PAGES, ReuseGranularity.ANY_BYTES, StopSignal.NONE);
-    try (FingerprintExchange exchange = MemoryPatch.survey(newer, ReuseGranularity.ANY_BYTES)) {
+    try (FingerprintExchange exchange = MemoryPatch.startExchange(newer, ReuseGranularity.ANY_BYTES)) {
       assertThat(MemoryPatch.complete(exchange, none, newer::hashes)).hasSize(1);
       assertThat(exchange.table()).isEmpty();
     }
@@ -93,12 +93,12 @@ class FingerprintExchangeTest {
    * The outline and the prints of these disks each need several answers. Each answer fails once.
    */
   @Test
-  void aSurveyContinuesAfterEachFailure() throws Exception {
+  void aFingerprintExchangeContinuesAfterEachFailure() throws Exception {
     int size = 8000 * PAGE;
     MemoryDisk before = new MemoryDisk(size).divided(PAGE, PAGE).put(0, size, 1);
     MemoryDisk after = before.twin().put(0, size / 2, 2);
     List<Character> questions = new ArrayList<>();
-    try (FingerprintExchange exchange = MemoryPatch.survey(after, ReuseGranularity.ANY_BYTES);
+    try (FingerprintExchange exchange = MemoryPatch.startExchange(after, ReuseGranularity.ANY_BYTES);
         FingerprintTable expected = MemoryPatch.table(before)) {
       for (var next = exchange.nextRequest(); next.isPresent(); next = exchange.nextRequest()) {
         byte[] answer = MemoryPatch.answers(before, ReuseGranularity.ANY_BYTES).respond(next.get());
@@ -116,7 +116,7 @@ class FingerprintExchangeTest {
 
   @Test
   void anotherConnectionContinuesInTheMiddleOfAnOutline() throws Exception {
-    try (FingerprintExchange exchange = MemoryPatch.survey(newer, ReuseGranularity.ANY_BYTES);
+    try (FingerprintExchange exchange = MemoryPatch.startExchange(newer, ReuseGranularity.ANY_BYTES);
         FingerprintTable expected = MemoryPatch.table(older)) {
       FingerprintExchange.NewerHashes failing =
           segment -> {
@@ -164,7 +164,7 @@ class FingerprintExchangeTest {
         "0000000000200000 00000002 00000005 8000 00000000"
       })
   void aMalformedOutlineIsRefused(String outline) throws Exception {
-    try (FingerprintExchange exchange = MemoryPatch.survey(newer, ReuseGranularity.ANY_BYTES)) {
+    try (FingerprintExchange exchange = MemoryPatch.startExchange(newer, ReuseGranularity.ANY_BYTES)) {
       assertThatThrownBy(() -> exchange.accept(hex(outline), newer::hashes))
           .isInstanceOf(MessageFormatException.class);
     }
@@ -173,7 +173,7 @@ class FingerprintExchangeTest {
   @Test
   void anOutlineWithTooManySegmentsIsRefused() throws Exception {
     try (FingerprintExchange exchange =
-        MemoryPatch.survey(newer.divided(PAGE, PAGE), ReuseGranularity.ANY_BYTES)) {
+        MemoryPatch.startExchange(newer.divided(PAGE, PAGE), ReuseGranularity.ANY_BYTES)) {
       assertThatThrownBy(() -> exchange.accept(hex("0000200000000000 00000000"), newer::hashes))
           .isInstanceOf(MessageFormatException.class);
     }
@@ -182,7 +182,7 @@ class FingerprintExchangeTest {
   @Test
   void aReceiverCannotRepeatAnOutlineForEver() throws Exception {
     byte[] again = hex("0000000000200000 00000003");
-    try (FingerprintExchange exchange = MemoryPatch.survey(newer, ReuseGranularity.ANY_BYTES)) {
+    try (FingerprintExchange exchange = MemoryPatch.startExchange(newer, ReuseGranularity.ANY_BYTES)) {
       exchange.accept(again, newer::hashes);
 
       assertThatThrownBy(() -> exchange.accept(again, newer::hashes))
@@ -192,8 +192,8 @@ class FingerprintExchangeTest {
 
   @ParameterizedTest
   @ValueSource(ints = {-1, 1, -PRINTS, PRINTS})
-  void printsOfAnotherLengthAreRefused(int more) throws Exception {
-    try (FingerprintExchange exchange = MemoryPatch.survey(newer, ReuseGranularity.ANY_BYTES)) {
+  void fingerprintsOfAnotherLengthAreRefused(int more) throws Exception {
+    try (FingerprintExchange exchange = MemoryPatch.startExchange(newer, ReuseGranularity.ANY_BYTES)) {
       exchange.accept(responder.respond(exchange.nextRequest().orElseThrow()), newer::hashes);
       byte[] prints = responder.respond(exchange.nextRequest().orElseThrow());
 
@@ -207,7 +207,7 @@ class FingerprintExchangeTest {
   /** The receiver claims 32 TiB, and names 22 GiB of data. */
   @Test
   void aHugeOlderVersionGetsNoMoreRoomThanSixteenTimesTheNewerDisk() throws Exception {
-    try (FingerprintExchange exchange = MemoryPatch.survey(newer, ReuseGranularity.ANY_BYTES)) {
+    try (FingerprintExchange exchange = MemoryPatch.startExchange(newer, ReuseGranularity.ANY_BYTES)) {
       for (int first = 0; first < 90_000; first += 900) {
         ByteBuffer outline =
             ByteBuffer.allocate(12 + 900 * 70).putLong(SnapshotGeometry.MAX_SIZE_BYTES);
@@ -279,7 +279,7 @@ class FingerprintExchangeTest {
   void anOutlineThatRepeatsASegmentIsRefusedBeforeAnyHashIsRead() throws Exception {
     byte[] outline = hex("0000000000200000 00000000" + " 00000001 8000 00000000".repeat(2));
     List<Integer> read = new ArrayList<>();
-    try (FingerprintExchange exchange = MemoryPatch.survey(newer, ReuseGranularity.ANY_BYTES)) {
+    try (FingerprintExchange exchange = MemoryPatch.startExchange(newer, ReuseGranularity.ANY_BYTES)) {
       assertThatThrownBy(() ->
               exchange.accept(
                   outline,

@@ -35,7 +35,7 @@ class GoldenPatchTest {
 
   /** Another release of zstd may make other bytes, so only the way back is fixed. */
   @Test
-  void aStoredUnitStillApplies() throws Exception {
+  void aStoredWindowStillApplies() throws Exception {
     MemoryDisk newer = newer();
     PatchWindow window = PatchWindow.decode(newer.geometry(), 0, golden("unit"));
     PatchWindowHeader header =
@@ -53,10 +53,10 @@ class GoldenPatchTest {
   }
 
   @Test
-  void aSurveyHasItsGoldenQuestionsAndAnswers() throws Exception {
+  void aFingerprintExchangeHasItsGoldenQuestionsAndAnswers() throws Exception {
     MemoryDisk newer = newer();
     FingerprintResponder responder = MemoryPatch.answers(older, ReuseGranularity.ANY_BYTES);
-    try (FingerprintExchange exchange = MemoryPatch.survey(newer, ReuseGranularity.ANY_BYTES)) {
+    try (FingerprintExchange exchange = MemoryPatch.startExchange(newer, ReuseGranularity.ANY_BYTES)) {
       for (String name : List.of("outline", "prints")) {
         assertThat(exchange.nextRequest().orElseThrow()).isEqualTo(golden(name + ".question"));
         assertThat(responder.respond(golden(name + ".question")))

@@ -15,8 +15,8 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 
-/** The units that turn one disk into another. All of them are checked against the limits. */
-public record MemoryPatch(MemoryDisk newer, ReuseGranularity reuse, List<PatchWindow> units) {
+/** The windows that turn one disk into another. All of them are checked against the limits. */
+public record MemoryPatch(MemoryDisk newer, ReuseGranularity reuse, List<PatchWindow> windows) {
   public static final PageHasher PAGES = new PageHasher(7);
 
   /** For page tables, whose files have no names. */
@@ -27,7 +27,7 @@ public record MemoryPatch(MemoryDisk newer, ReuseGranularity reuse, List<PatchWi
   /** How much a sender knows of the older version. */
   public enum Knowledge {
     BYTES(ReuseGranularity.ANY_BYTES),
-    SURVEY(ReuseGranularity.ANY_BYTES),
+    FINGERPRINTS(ReuseGranularity.ANY_BYTES),
     WHOLE_PAGES(ReuseGranularity.WHOLE_PAGES);
 
     private final ReuseGranularity reuse;
@@ -44,7 +44,7 @@ public record MemoryPatch(MemoryDisk newer, ReuseGranularity reuse, List<PatchWi
         return of(newer, table, older.asOlder(), ENOUGH_MEMORY);
       }
     }
-    try (FingerprintExchange exchange = survey(newer, knowledge.reuse)) {
+    try (FingerprintExchange exchange = startExchange(newer, knowledge.reuse)) {
       var _ = complete(exchange, answers(older, knowledge.reuse), newer::hashes);
       return of(newer, exchange.table().orElseThrow(), DeltaBase.none(), ENOUGH_MEMORY);
     }
@@ -56,11 +56,11 @@ public record MemoryPatch(MemoryDisk newer, ReuseGranularity reuse, List<PatchWi
     PatchEncoder maker =
         new PatchEncoder(newer.disk(), Optional.of(baseIndex), base, StopSignal.NONE);
     PatchBuffers buffers = new PatchBuffers();
-    List<PatchWindow> units = new ArrayList<>();
+    List<PatchWindow> windows = new ArrayList<>();
     for (BlockSet blocks : dataBlocks(newer)) {
-      maker.encode(blocks, buffers::lend, units::add);
+      maker.encode(blocks, buffers::lend, windows::add);
     }
-    for (PatchWindow window : units) {
+    for (PatchWindow window : windows) {
       assertThat(window.bytes().length)
           .isLessThanOrEqualTo(PatchWindow.maxBytes(newer.geometry()))
           .isLessThan((int) window.blocks().bytes());
@@ -68,7 +68,7 @@ public record MemoryPatch(MemoryDisk newer, ReuseGranularity reuse, List<PatchWi
       var _ =
           PatchWindowHeader.decode(ByteBuffer.wrap(window.bytes()), window.blocks(), table.reuse());
     }
-    return new MemoryPatch(newer, table.reuse(), units);
+    return new MemoryPatch(newer, table.reuse(), windows);
   }
 
   static List<BlockSet> dataBlocks(MemoryDisk disk) throws FailureException {
@@ -89,7 +89,7 @@ public record MemoryPatch(MemoryDisk newer, ReuseGranularity reuse, List<PatchWi
     return table;
   }
 
-  public static FingerprintExchange survey(MemoryDisk newer, ReuseGranularity reuse)
+  public static FingerprintExchange startExchange(MemoryDisk newer, ReuseGranularity reuse)
       throws FailureException {
     return new FingerprintExchange(
         newer.list(), PAGES, reuse, TEMPORARY, FingerprintExchange.MAX_OUTLINE_BYTES);
@@ -114,15 +114,15 @@ public record MemoryPatch(MemoryDisk newer, ReuseGranularity reuse, List<PatchWi
   }
 
   /**
-   * Applies the units, which must give the newer disk's blocks. Returns the bytes that would cross
-   * a link: the units, and the changed blocks that are in none of them.
+   * Applies the windows, which must give the newer disk's blocks. Returns the bytes that would cross
+   * a link: the windows, and the changed blocks that are in none of them.
    */
   long cost(MemoryDisk older) throws FailureException, MessageFormatException {
     PatchApplier applier = new PatchApplier(older.asOlder(), reuse, StopSignal.NONE);
     PatchBuffers buffers = new PatchBuffers();
     List<BlockSet> left = dataBlocks(newer);
     long cost = 0;
-    for (PatchWindow sent : units) {
+    for (PatchWindow sent : windows) {
       int segment = sent.blocks().segment();
       PatchWindow window = PatchWindow.decode(newer.geometry(), segment, sent.encode());
       byte[] plain = applier.apply(window, buffers);
@@ -158,8 +158,8 @@ public record MemoryPatch(MemoryDisk newer, ReuseGranularity reuse, List<PatchWi
     return of(older, newer, knowledge).cost(older);
   }
 
-  /** A unit with any plan, for these first blocks of a disk. */
-  static PatchWindow unit(
+  /** A window with any plan, for these first blocks of a disk. */
+  static PatchWindow window(
       SnapshotGeometry geometry, int blocks, PatchWindowHeader header, byte[] frame) {
     BitSet numbers = new BitSet();
     numbers.set(0, blocks);

@@ -23,7 +23,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Units of a hostile sender. Each limit has a unit that just keeps it, and one that does not. */
+/** Windows of a hostile sender. Each limit has a window that just keeps it, and one that does not. */
 class PatchApplierTest {
   private static final int MIB = 1 << 20;
   private static final SnapshotGeometry LARGE = new SnapshotGeometry(16 * MIB, BLOCK, 16 * MIB);
@@ -35,28 +35,28 @@ class PatchApplierTest {
     return new PatchInstruction(length, PatchInstruction.ZEROS);
   }
 
-  private static PatchWindow unit(
+  private static PatchWindow window(
       List<PatchInstruction> dictionary, byte[] frame, PatchInstruction... steps) {
     int bytes = Arrays.stream(steps).mapToInt(PatchInstruction::length).sum();
-    return MemoryPatch.unit(
+    return MemoryPatch.window(
         LARGE, bytes / BLOCK, new PatchWindowHeader(dictionary, List.of(steps)), frame);
   }
 
-  private static PatchWindow unit(PatchInstruction... steps) {
-    return unit(List.of(), NO_FRAME, steps);
+  private static PatchWindow window(PatchInstruction... steps) {
+    return window(List.of(), NO_FRAME, steps);
   }
 
   private static PatchWindow withDictionary(List<PatchInstruction> runs) {
-    return unit(runs, NO_FRAME, zeros(BLOCK));
+    return window(runs, NO_FRAME, zeros(BLOCK));
   }
 
   private static PatchWindow withFrame(int newBytes, byte[] frame) {
-    return unit(List.of(), frame, new PatchInstruction(newBytes, PatchInstruction.NEW));
+    return window(List.of(), frame, new PatchInstruction(newBytes, PatchInstruction.NEW));
   }
 
   private static PatchWindow oneBlock(String hex) {
     return new PatchWindow(
-        unit(zeros(BLOCK)).blocks(), HexFormat.of().parseHex(hex.replace(" ", "")));
+        window(zeros(BLOCK)).blocks(), HexFormat.of().parseHex(hex.replace(" ", "")));
   }
 
   private byte[] apply(PatchWindow window, ReuseGranularity reuse)
@@ -80,7 +80,7 @@ class PatchApplierTest {
 
   @Test
   void theBlocksHaveALimit() throws Exception {
-    assertLimit(unit(zeros(8 * MIB)), unit(zeros(8 * MIB + BLOCK)), "too many blocks");
+    assertLimit(window(zeros(8 * MIB)), window(zeros(8 * MIB + BLOCK)), "too many blocks");
   }
 
   /** These blocks have 4 GiB and 4 MiB, which is 4 MiB in an int. */
@@ -90,7 +90,7 @@ class PatchApplierTest {
     PatchWindowHeader header = new PatchWindowHeader(List.of(), List.of(zeros(4 * MIB)));
 
     assertRefused(
-        MemoryPatch.unit(geometry, 1025, header, NO_FRAME),
+        MemoryPatch.window(geometry, 1025, header, NO_FRAME),
         ReuseGranularity.ANY_BYTES,
         "too many blocks");
   }
@@ -132,7 +132,7 @@ class PatchApplierTest {
     PatchInstruction[] steps = new PatchInstruction[count];
     Arrays.fill(steps, new PatchInstruction(1, 0));
     steps[0] = zeros(BLOCK - count + 1);
-    return unit(steps);
+    return window(steps);
   }
 
   @Test
@@ -140,8 +140,8 @@ class PatchApplierTest {
     long last = SnapshotGeometry.MAX_SIZE_BYTES - BLOCK;
 
     assertLimit(
-        unit(new PatchInstruction(BLOCK, last)),
-        unit(new PatchInstruction(BLOCK, last + 1)),
+        window(new PatchInstruction(BLOCK, last)),
+        window(new PatchInstruction(BLOCK, last + 1)),
         "outside of any disk");
   }
 
@@ -150,11 +150,11 @@ class PatchApplierTest {
   void aCopyFarBehindTheOlderVersionGivesZeros() throws Exception {
     older.divided(PAGE, PAGE);
 
-    assertThat(apply(unit(new PatchInstruction(BLOCK, 8L << 40)), ReuseGranularity.WHOLE_PAGES))
+    assertThat(apply(window(new PatchInstruction(BLOCK, 8L << 40)), ReuseGranularity.WHOLE_PAGES))
         .containsOnly(0);
   }
 
-  /** The unit {@code 00 818004 00} is valid: no dictionary, a block of zeros, and no frame. */
+  /** The window {@code 00 818004 00} is valid: no dictionary, a block of zeros, and no frame. */
   @ParameterizedTest
   @CsvSource({
     "'', malformed number",
@@ -189,7 +189,7 @@ class PatchApplierTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"", "80", "0000", "ffff"})
-  void aUnitMustNameBlocksOfItsSegment(String bitmap) throws Exception {
+  void aWindowMustNameBlocksOfItsSegment(String bitmap) throws Exception {
     SnapshotGeometry nine = new SnapshotGeometry(9 * BLOCK, BLOCK, SEGMENT);
     byte[] outside = HexFormat.of().parseHex(bitmap);
 
@@ -202,14 +202,14 @@ class PatchApplierTest {
         Arguments.argumentSet(
             "a dictionary", withDictionary(List.of(new PatchInstruction(PAGE, 0)))),
         Arguments.argumentSet(
-            "a short copy", unit(new PatchInstruction(PAGE - 1, 0), zeros(3 * PAGE + 1))),
-        Arguments.argumentSet("a copy from within a page", unit(new PatchInstruction(BLOCK, 1))),
+            "a short copy", window(new PatchInstruction(PAGE - 1, 0), zeros(3 * PAGE + 1))),
+        Arguments.argumentSet("a copy from within a page", window(new PatchInstruction(BLOCK, 1))),
         Arguments.argumentSet(
             "a copy into a page",
-            unit(zeros(1), new PatchInstruction(PAGE, 0), zeros(3 * PAGE - 1))),
+            window(zeros(1), new PatchInstruction(PAGE, 0), zeros(3 * PAGE - 1))),
         Arguments.argumentSet(
             "a page across two blocks",
-            unit(zeros(BLOCK - 1), new PatchInstruction(PAGE, 0), zeros(3 * PAGE + 1))));
+            window(zeros(BLOCK - 1), new PatchInstruction(PAGE, 0), zeros(3 * PAGE + 1))));
   }
 
   @ParameterizedTest
@@ -220,14 +220,14 @@ class PatchApplierTest {
   }
 
   @Test
-  void aUnitGetsNoBytesOfTheOneBefore() throws Exception {
+  void aWindowGetsNoBytesOfTheOneBefore() throws Exception {
     PatchApplier applier =
         new PatchApplier(older.asOlder(), ReuseGranularity.ANY_BYTES, StopSignal.NONE);
     PatchBuffers buffers = new PatchBuffers();
 
-    assertThat(applier.apply(unit(new PatchInstruction(BLOCK, 0)), buffers))
+    assertThat(applier.apply(window(new PatchInstruction(BLOCK, 0)), buffers))
         .isEqualTo(Arrays.copyOf(older.bytes(), BLOCK));
-    assertThat(applier.apply(unit(zeros(PAGE), new PatchInstruction(3 * PAGE, SEGMENT)), buffers))
+    assertThat(applier.apply(window(zeros(PAGE), new PatchInstruction(3 * PAGE, SEGMENT)), buffers))
         .containsOnly(0);
   }
 }

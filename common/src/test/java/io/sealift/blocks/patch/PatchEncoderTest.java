@@ -83,11 +83,11 @@ class PatchEncoderTest {
 
   @ParameterizedTest
   @EnumSource(Knowledge.class)
-  void equalBlocksAndRandomOnesGetNoUnit(Knowledge knowledge) throws Exception {
+  void equalBlocksAndRandomOnesGetNoWindow(Knowledge knowledge) throws Exception {
     MemoryDisk older = new MemoryDisk(SEGMENT).put(0, SEGMENT, 1);
     MemoryDisk newer = older.twin().put(3 * BLOCK, BLOCK, 2);
 
-    assertThat(MemoryPatch.of(older, newer, knowledge).units()).isEmpty();
+    assertThat(MemoryPatch.of(older, newer, knowledge).windows()).isEmpty();
   }
 
   /** No page stays equal, because every thousandth byte has changed. */
@@ -106,7 +106,7 @@ class PatchEncoderTest {
     MemoryDisk newer = edited(older, distance);
 
     assertThat(MemoryPatch.cost(older, newer, Knowledge.BYTES))
-        .isLessThan(MemoryPatch.cost(older, newer, Knowledge.SURVEY) / 20);
+        .isLessThan(MemoryPatch.cost(older, newer, Knowledge.FINGERPRINTS) / 20);
   }
 
   @Test
@@ -115,7 +115,7 @@ class PatchEncoderTest {
     ByteBuffer.wrap(older.bytes()).putInt(0x37A430EC);
     MemoryPatch patch = MemoryPatch.of(older, edited(older, 0), Knowledge.BYTES);
 
-    assertThat(plan(patch.units().get(0)).dictionary().get(0).sourceOffset()).isZero();
+    assertThat(plan(patch.windows().get(0)).dictionary().get(0).sourceOffset()).isZero();
     assertThat(patch.cost(older)).isLessThan(SEGMENT / 20);
   }
 
@@ -156,7 +156,7 @@ class PatchEncoderTest {
     MemoryDisk newer = shuffled(older, block, shortest, longest, alignment);
 
     assertThat(MemoryPatch.cost(older, newer, Knowledge.BYTES)).isLessThan(9 * MIB);
-    assertThat(MemoryPatch.cost(older, newer, Knowledge.SURVEY)).isLessThanOrEqualTo(9 * MIB);
+    assertThat(MemoryPatch.cost(older, newer, Knowledge.FINGERPRINTS)).isLessThanOrEqualTo(9 * MIB);
   }
 
   /**
@@ -173,13 +173,13 @@ class PatchEncoderTest {
       older.copy(page * PAGE, PAGE, newer, random.nextInt(size - PAGE));
     }
 
-    assertThat(MemoryPatch.cost(older, newer, Knowledge.SURVEY)).isLessThanOrEqualTo(size);
+    assertThat(MemoryPatch.cost(older, newer, Knowledge.FINGERPRINTS)).isLessThanOrEqualTo(size);
   }
 
-  /** Each block has two old pages, so that its unit is just short enough to be sent. */
+  /** Each block has two old pages, so that its window is just short enough to be sent. */
   @ParameterizedTest
   @ValueSource(ints = {512 << 10, 4 * MIB})
-  void randomBytesAreSplitIntoUnitsThatFit(int block) throws Exception {
+  void randomBytesAreSplitIntoWindowsThatFit(int block) throws Exception {
     MemoryDisk older = new MemoryDisk(SEGMENT).divided(block, 16 * MIB).put(0, SEGMENT, 1);
     MemoryDisk newer = new MemoryDisk(8 * MIB).divided(block, 16 * MIB).put(0, 8 * MIB, 2);
     for (int at = 0; at < 8 * MIB; at += block) {
@@ -187,14 +187,14 @@ class PatchEncoderTest {
     }
     MemoryPatch patch = MemoryPatch.of(older, newer, Knowledge.WHOLE_PAGES);
 
-    assertThat(patch.units()).hasSize(8 * MIB / Math.max(block, 2 * MIB));
+    assertThat(patch.windows()).hasSize(8 * MIB / Math.max(block, 2 * MIB));
     assertThat(patch.cost(older)).isLessThan(8 * MIB);
   }
 
   /** The older disk has each page several times, so the first one in an index would win. */
   @ParameterizedTest
   @ValueSource(longs = {0, 1, 2})
-  void theUnitsDoNotDependOnTheOrderThatFilledTheTable(long seed) throws Exception {
+  void theWindowsDoNotDependOnTheOrderThatFilledTheTable(long seed) throws Exception {
     MemoryDisk older = new MemoryDisk(8 * SEGMENT).put(0, SEGMENT, 1);
     for (int segment = 1; segment < 8; segment++) {
       older.copy(segment * SEGMENT, SEGMENT, older, 0);
@@ -229,7 +229,7 @@ class PatchEncoderTest {
   }
 
   private static List<String> encoded(MemoryPatch patch) {
-    return patch.units().stream().map(window -> Hashes.sha256Hex(window.encode())).toList();
+    return patch.windows().stream().map(window -> Hashes.sha256Hex(window.encode())).toList();
   }
 
   @ParameterizedTest
@@ -257,7 +257,7 @@ class PatchEncoderTest {
       MemoryPatch patch =
           MemoryPatch.of(newer, table, DeltaBase.none(), DeltaBaseIndex.bytesFor(52 * PAGE));
 
-      assertThat(plan(patch.units().get(0)).instructions())
+      assertThat(plan(patch.windows().get(0)).instructions())
           .containsExactly(
               new PatchInstruction(PAGE, PatchInstruction.ZEROS),
               new PatchInstruction(5 * PAGE, (long) first * PAGE),

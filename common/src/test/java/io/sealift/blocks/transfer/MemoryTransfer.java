@@ -35,14 +35,14 @@ final class MemoryTransfer {
   Optional<FailureException> receiverFailure = Optional.empty();
   Optional<FailureException> senderFailure = Optional.empty();
 
-  /** The bytes of blocks, units and prints that have crossed. */
+  /** The bytes of blocks, windows and prints that have crossed. */
   long receivedBytes;
 
   /** What the sender may do with blocks that it keeps compressed. */
   TransferMode mode = TransferMode.AUTO;
 
   /** False for the agent of an export. */
-  boolean makesUnits = true;
+  boolean makesWindows = true;
 
   /** The bytes that the sender has counted. */
   long sentBytes;
@@ -96,12 +96,12 @@ final class MemoryTransfer {
         Disk disk = newer.stored();
         UploadPatchSender patch =
             new UploadPatchSender(
-                MemoryPatch.survey(newer, ReuseGranularity.ANY_BYTES),
+                MemoryPatch.startExchange(newer, ReuseGranularity.ANY_BYTES),
                 newer::hashes,
                 new PatchBufferPool(SystemRuntime.INSTANCE, 0),
                 1 << 20)) {
       var _ =
-          new SegmentSender(disk, newer.hashes(0), Optional.of(patch).filter(own -> makesUnits))
+          new SegmentSender(disk, newer.hashes(0), Optional.of(patch).filter(own -> makesWindows))
               .serve(channel, mode, bytes -> sentBytes += bytes);
     } catch (FailureException e) {
       senderFailure = Optional.of(e);

@@ -187,7 +187,7 @@ class SealedChannelTest {
   }
 
   @Test
-  void aBlockOpensOnlyAsItself() throws FailureException {
+  void aBlockDecryptsOnlyWithItsOwnIndex() throws FailureException {
     agent(MemoryTransfer.KEY).sendBlock(1, new byte[PAGE], PAGE);
 
     assertAltered(
@@ -245,7 +245,7 @@ class SealedChannelTest {
   }
 
   @Test
-  void aReceiverCannotAskForTheSameUnitsForEver() {
+  void aReceiverCannotAskForTheSameWindowsForEver() {
     MemoryTransfer transfer =
         new MemoryTransfer(newer)
             .run((source, writer) -> {
@@ -277,18 +277,18 @@ class SealedChannelTest {
   /** Otherwise a sender could keep the receiver busy, or test any number of guesses. */
   @ParameterizedTest
   @CsvSource({"8000, 8000", "8000, 1000"})
-  void aSenderGetsOneUnitForEachWantedBlock(String first, String second) throws Exception {
+  void aSenderGetsOneWindowForEachWantedBlock(String first, String second) throws Exception {
     SealedChannel sender = agent(MemoryTransfer.KEY);
     sender.send(Kind.BLOCK_LIST, newer.hashes(0).encode());
-    sender.send(Kind.UNIT, HexFormat.of().parseHex(first));
-    sender.send(Kind.UNIT, HexFormat.of().parseHex(second));
+    sender.send(Kind.WINDOW, HexFormat.of().parseHex(first));
+    sender.send(Kind.WINDOW, HexFormat.of().parseHex(second));
     link.sender.close();
     ChannelSegmentSource source =
         new ChannelSegmentSource(client(), newer.geometry(), 0, bytes -> {});
 
     assertThatThrownBy(
             () -> MemoryTransfer.receive(source, DeltaBase.none(), block -> {}, SendMode.PATCH))
-        .hasMessage("a unit has blocks that are not wanted");
+        .hasMessage("a patch window has blocks that are not wanted");
   }
 
   @Test

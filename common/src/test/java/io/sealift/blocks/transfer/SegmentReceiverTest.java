@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** A sender and a receiver, with an older version and an honest link. */
 class SegmentReceiverTest {
-  /** The survey and the padding of one unit. */
+  /** The fingerprint exchange and the padding of one window. */
   private static final int OVERHEAD = PAGE + 1024;
 
   private final MemoryDisk older = new MemoryDisk(2 * SEGMENT).put(0, 8 * BLOCK, 1);
@@ -124,7 +124,7 @@ class SegmentReceiverTest {
   }
 
   @Test
-  void anOlderVersionThatDoesNotOpenHoldsNothing() throws FailureException {
+  void noBlockIsReusedFromAnOlderVersionThatDoesNotOpen() throws FailureException {
     DeltaBase.Opener gone =
         () -> {
           throw new FailureException(FailureCode.SOURCE_GONE, "gone");
@@ -154,11 +154,11 @@ class SegmentReceiverTest {
 
     assertThat(
             missingAfter(
-                MemoryPatch.of(believed, newer, MemoryPatch.Knowledge.SURVEY).units().get(0)))
+                MemoryPatch.of(believed, newer, MemoryPatch.Knowledge.FINGERPRINTS).windows().get(0)))
         .containsExactly(0);
   }
 
-  /** Returns the blocks that must be fetched whole after this unit. */
+  /** Returns the blocks that must be fetched whole after this window. */
   private List<Integer> missingAfter(PatchWindow window) {
     List<Integer> missing = new ArrayList<>();
     new MemoryTransfer(newer)
@@ -178,9 +178,9 @@ class SegmentReceiverTest {
 
   /** A patch serves many sites, and some have more blocks than others. */
   @Test
-  void aUnitDoesNotWriteABlockAgain() throws Exception {
+  void aWindowDoesNotWriteABlockAgain() throws Exception {
     newer.put(0, PAGE, 2).put(5 * BLOCK, PAGE, 3);
-    PatchWindow window = MemoryPatch.of(older, newer, MemoryPatch.Knowledge.SURVEY).units().get(0);
+    PatchWindow window = MemoryPatch.of(older, newer, MemoryPatch.Knowledge.FINGERPRINTS).windows().get(0);
     older.put(0, PAGE, 2);
 
     assertThat(missingAfter(window)).isEmpty();
@@ -217,7 +217,7 @@ class SegmentReceiverTest {
   void pagesThatChangeAfterTheyWereIndexedAreReceived() throws Exception {
     older.put(SEGMENT, 2 * BLOCK, 2);
     newer.put(0, 2 * BLOCK, 2);
-    PatchWindow window = MemoryPatch.of(older, newer, MemoryPatch.Knowledge.SURVEY).units().get(0);
+    PatchWindow window = MemoryPatch.of(older, newer, MemoryPatch.Knowledge.FINGERPRINTS).windows().get(0);
     assertThat(missingAfter(window)).isEmpty();
 
     older.put(SEGMENT + BLOCK + PAGE, PAGE, 3);
@@ -249,7 +249,7 @@ class SegmentReceiverTest {
   }
 
   @Test
-  void aMalformedUnitIsReplacedByUnchangedBlocks() throws FailureException {
+  void aMalformedWindowIsReplacedByUnchangedBlocks() throws FailureException {
     newer.put(0, 2 * BLOCK, 2);
 
     assertThat(missingAfter(new PatchWindow(newer.hashes(0).blocks(), new byte[100])))

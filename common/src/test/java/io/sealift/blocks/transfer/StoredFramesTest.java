@@ -34,7 +34,7 @@ class StoredFramesTest {
 
   @ParameterizedTest
   @CsvSource({"AUTO, true", "COMPACT, true", "PLAIN, false", "FULL, false"})
-  void blocksCrossCompressedOnlyIfTheModeAllowsIt(TransferMode mode, boolean isShorter) {
+  void blocksAreSentCompressedOnlyIfTheModeAllowsIt(TransferMode mode, boolean isShorter) {
     MemoryTransfer transfer = new MemoryTransfer(newer);
     transfer.mode = mode;
 
@@ -86,10 +86,10 @@ class StoredFramesTest {
 
   @ParameterizedTest
   @CsvSource({"PLAIN, true", "FULL, true", "COMPACT, false"})
-  void aSenderThatMayNotMakeUnitsRefusesTheirRequest(TransferMode mode, boolean makesUnits) {
+  void aSenderThatMayNotMakeWindowsRefusesTheirRequest(TransferMode mode, boolean makesWindows) {
     MemoryTransfer transfer = new MemoryTransfer(newer);
     transfer.mode = mode;
-    transfer.makesUnits = makesUnits;
+    transfer.makesWindows = makesWindows;
 
     assertThat(transfer.onto(new MemoryDisk(1), SendMode.PATCH).senderFailure.orElseThrow())
         .hasMessage("did not expect this message: WANT_UNITS");

@@ -6,7 +6,7 @@ import io.sealift.model.AgentId;
 import io.sealift.model.AttemptId;
 import io.sealift.model.ClusterId;
 import io.sealift.model.CopyJobId;
-import io.sealift.model.DataKeyId;
+import io.sealift.model.SealId;
 import io.sealift.model.FailureCode;
 import io.sealift.model.KeyId;
 import io.sealift.model.KeyReference;
@@ -44,7 +44,7 @@ final class TestMessages {
   private static final TaskHeader HEAD = new TaskHeader(new TaskId("t-1"), 2, JOB, SOUTH);
   static final StoreIdentity STORE =
       new StoreIdentity(new StoreId("st-70"), Optional.of(new ClusterId("cl-1")));
-  private static final DataKeyId SEAL = new DataKeyId("c-5eal");
+  private static final SealId SEAL = new SealId("c-5eal");
   private static final DiskDigest DIGEST = new DiskDigest("sld1-" + "ef".repeat(32));
   private static final SnapshotPlan PLAN =
       new SnapshotPlan(

@@ -9,7 +9,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.model.AccessRight;
 import io.sealift.model.AccountId;
 import io.sealift.model.CopyJobId;
-import io.sealift.model.DataKeyId;
+import io.sealift.model.SealId;
 import io.sealift.model.ImageId;
 import io.sealift.model.KeyId;
 import io.sealift.model.RegionId;
@@ -88,7 +88,7 @@ class TicketTest {
             SnapshotGeometry.ofSize(1 << 20),
             true,
             new PreparedSnapshot(
-                SNAPSHOT, new DataKeyId("c-1"), new WrappedKey(new KeyId("key-1"), 1, "AA==")),
+                SNAPSHOT, new SealId("c-1"), new WrappedKey(new KeyId("key-1"), 1, "AA==")),
             Optional.of(new SnapshotId("s-0")),
             Optional.empty(),
             RIGHTS,

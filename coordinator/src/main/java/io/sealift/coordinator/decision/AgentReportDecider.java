@@ -77,7 +77,8 @@ record AgentReportDecider(DecisionContext context) implements Decider {
                       .restoreFrom(new SignedImage(entry.text(), entry.signature())));
       case ReportMessage.StoreInventory inventory -> onStoreInventory(inventory);
       case ReportMessage.AttemptFailed failed -> onFailureReport(failed);
-      default -> {}
+      // EngineDecider handles these itself.
+      case ReportMessage.AttemptsRunning _, ReportMessage.KeyRingChecked _ -> {}
     }
   }
 

@@ -16,7 +16,7 @@ import io.sealift.coordinator.state.VersionId;
 import io.sealift.model.AccountId;
 import io.sealift.model.AttemptId;
 import io.sealift.model.CopyJobId;
-import io.sealift.model.DataKeyId;
+import io.sealift.model.SealId;
 import io.sealift.model.ImageId;
 import io.sealift.model.KeyId;
 import io.sealift.model.KeyReference;
@@ -102,7 +102,7 @@ public final class FakeJournal {
         Optional.of(
             new PreparedSnapshot(
                 new SnapshotId(id),
-                new DataKeyId("c-1"),
+                new SealId("c-1"),
                 new WrappedKey(new KeyId("key-1"), 1, "d3JhcHBlZA=="))),
         Optional.empty(),
         0,

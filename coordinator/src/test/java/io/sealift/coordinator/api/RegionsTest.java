@@ -16,7 +16,7 @@ import io.sealift.coordinator.state.TargetState;
 import io.sealift.model.AgentId;
 import io.sealift.model.AttemptId;
 import io.sealift.model.CopyJobId;
-import io.sealift.model.DataKeyId;
+import io.sealift.model.SealId;
 import io.sealift.model.KeyId;
 import io.sealift.model.KeyReference;
 import io.sealift.model.QualifiedAgentId;
@@ -118,7 +118,7 @@ final class RegionsTest extends WithApi {
         disk.prepared(
             new PreparedSnapshot(
                 disk.snapshotId(),
-                new DataKeyId("c-1"),
+                new SealId("c-1"),
                 new WrappedKey(new KeyId("key-1"), 1, "dmF1bHQ6djE6AAAA"))));
     api.agents.recordRegistration(FakeJournal.agent("east-1", EAST, 2), NOW);
     assertThat(api.get("/v1/regions").json().findValuesAsText("unprotectedImages"))

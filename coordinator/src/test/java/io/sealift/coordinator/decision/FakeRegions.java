@@ -30,7 +30,7 @@ import io.sealift.model.AccountId;
 import io.sealift.model.AgentId;
 import io.sealift.model.AttemptId;
 import io.sealift.model.CopyJobId;
-import io.sealift.model.DataKeyId;
+import io.sealift.model.SealId;
 import io.sealift.model.FailureCode;
 import io.sealift.model.IdSource;
 import io.sealift.model.KeyId;
@@ -298,7 +298,7 @@ public final class FakeRegions {
   PreparedSnapshot prepared(SnapshotId id) {
     return new PreparedSnapshot(
         id,
-        new DataKeyId(DataKeyId.PREFIX + next()),
+        new SealId(SealId.PREFIX + next()),
         new WrappedKey(new KeyId("key-1"), 1, "wrapped"));
   }
 

@@ -28,7 +28,7 @@ import io.sealift.coordinator.state.VersionId;
 import io.sealift.model.AccountId;
 import io.sealift.model.AttemptId;
 import io.sealift.model.CopyJobId;
-import io.sealift.model.DataKeyId;
+import io.sealift.model.SealId;
 import io.sealift.model.EngineGeneration;
 import io.sealift.model.FailureCode;
 import io.sealift.model.ImageId;
@@ -229,7 +229,7 @@ final class TestEntities {
 
   private static Snapshot snapshot(boolean copied) {
     PreparedSnapshot prepared =
-        new PreparedSnapshot(TARGET, new DataKeyId("c-2"), new WrappedKey(KEY, 2, "d3JhcHBlZA=="));
+        new PreparedSnapshot(TARGET, new SealId("c-2"), new WrappedKey(KEY, 2, "d3JhcHBlZA=="));
     Optional<SnapshotId> made = Optional.of(TARGET).filter(id -> copied);
     return new Snapshot(
         TARGET,
@@ -240,7 +240,7 @@ final class TestEntities {
         KeyReference.SERVICE,
         copied ? Snapshot.Status.AVAILABLE : Snapshot.Status.CREATING,
         JOB,
-        made.map(id -> new SourceSnapshot(NORTH, SOURCE, new DataKeyId("c-1"))),
+        made.map(id -> new SourceSnapshot(NORTH, SOURCE, new SealId("c-1"))),
         made.map(id -> prepared),
         made.map(id -> new SnapshotId("s-older")),
         copied ? 12_345 : 0,

@@ -33,7 +33,7 @@ import io.sealift.coordinator.state.TargetState;
 import io.sealift.coordinator.state.Version;
 import io.sealift.model.AgentId;
 import io.sealift.model.ClusterId;
-import io.sealift.model.DataKeyId;
+import io.sealift.model.SealId;
 import io.sealift.model.FailureCode;
 import io.sealift.model.KeyReference;
 import io.sealift.model.KeyRingId;
@@ -378,7 +378,7 @@ final class ProblemsTest extends ProblemsFixture {
             .snapshot("s-web", ALICE, KeyReference.DEFAULT, Snapshot.Status.CREATING)
             .withSource(
                 Optional.of(
-                    new SourceSnapshot(WEST, new SnapshotId("s-source"), new DataKeyId("c-1")))));
+                    new SourceSnapshot(WEST, new SnapshotId("s-source"), new SealId("c-1")))));
     api.cluster.job("j-web", ALICE, JobKind.COPY, JobState.RUNNING, new TargetState.Preflight(NOW));
 
     assertThat(listed(ALICE_KEY)).isEmpty();
@@ -425,7 +425,7 @@ final class ProblemsTest extends ProblemsFixture {
             .snapshot("s-web", ALICE, KeyReference.DEFAULT, Snapshot.Status.CREATING)
             .withSource(
                 Optional.of(
-                    new SourceSnapshot(WEST, new SnapshotId("s-source"), new DataKeyId("c-1")))));
+                    new SourceSnapshot(WEST, new SnapshotId("s-source"), new SealId("c-1")))));
     api.cluster.job("j-web", ALICE, JobKind.COPY, JobState.RUNNING, new TargetState.Preflight(NOW));
     TargetCopy toEast = api.replica.read(state -> state.openWork().openTargets().iterator().next());
     api.cluster.put(toEast.withRegion(far));

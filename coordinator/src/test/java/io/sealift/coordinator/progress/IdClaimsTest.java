@@ -71,7 +71,7 @@ class IdClaimsTest {
    * later than the claims that follow it in the topic.
    */
   @Test
-  void aRebootThatSetsTheClockBackMakesNoClone() {
+  void aMachineThatRebootsWithAnEarlierClockIsNotTakenForAClone() {
     register();
     now = now.minusSeconds(5);
     for (int second = 1; second <= 13; second++) {
@@ -105,7 +105,7 @@ class IdClaimsTest {
   }
 
   @Test
-  void anOriginalThatRebootsPassesItsWaitingClone() {
+  void aRebootedOriginalGetsItsIdBeforeItsWaitingClone() {
     register();
     IntStream.range(0, 40).forEach(any -> claim("clone", REFUSED));
 

@@ -12,7 +12,7 @@ import io.sealift.model.AccountId;
 import io.sealift.model.AgentId;
 import io.sealift.model.AttemptId;
 import io.sealift.model.CopyJobId;
-import io.sealift.model.DataKeyId;
+import io.sealift.model.SealId;
 import io.sealift.model.KeyReference;
 import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotGeometry;
@@ -57,7 +57,7 @@ abstract class OneTarget {
                     SEGMENTS * plainBytes(),
                     SEGMENTS * SEGMENT_BYTES),
                 0));
-    put(snapshot(TARGET, Optional.of(new SourceSnapshot(EAST, SOURCE, new DataKeyId("c-1")))));
+    put(snapshot(TARGET, Optional.of(new SourceSnapshot(EAST, SOURCE, new SealId("c-1")))));
     put(target(new TargetState.Creating(NOW), false));
   }
 

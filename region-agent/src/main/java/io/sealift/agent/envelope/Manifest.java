@@ -2,7 +2,7 @@ package io.sealift.agent.envelope;
 
 import io.sealift.blocks.disk.BlockSet;
 import io.sealift.blocks.disk.DiskHashes;
-import io.sealift.model.DataKeyId;
+import io.sealift.model.SealId;
 import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotGeometry;
 import io.sealift.model.SnapshotId;
@@ -43,7 +43,7 @@ public record Manifest(
     }
   }
 
-  public DataKeyId sealId() {
+  public SealId sealId() {
     return context.sealId();
   }
 

@@ -1,7 +1,7 @@
 package io.sealift.agent.envelope;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sealift.model.DataKeyId;
+import io.sealift.model.SealId;
 import io.sealift.model.Hex;
 import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotGeometry;
@@ -157,7 +157,7 @@ public final class ManifestCodec {
       int version,
       RegionId region,
       SnapshotId snapshotId,
-      DataKeyId sealId,
+      SealId sealId,
       SnapshotGeometry geometry,
       WrappedKey wrappedKey,
       List<SegmentReceipt> segments,

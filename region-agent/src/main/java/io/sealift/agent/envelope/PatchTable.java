@@ -14,7 +14,7 @@ import java.util.BitSet;
 import java.util.List;
 
 /**
- * The table of a segment's patch: the hashes of its blocks, and where its windows (units) are in
+ * The table of a segment's patch: the hashes of its blocks, and where its windows are in
  * the file.
  *
  * <pre>

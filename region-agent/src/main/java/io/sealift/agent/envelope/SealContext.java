@@ -1,15 +1,15 @@
 package io.sealift.agent.envelope;
 
-import io.sealift.model.DataKeyId;
+import io.sealift.model.SealId;
 import io.sealift.model.SnapshotGeometry;
 import java.nio.ByteBuffer;
 
 /**
- * Binds every block of a snapshot cryptographically to the snapshot's {@link DataKeyId} and to the
+ * Binds every block of a snapshot cryptographically to the snapshot's {@link SealId} and to the
  * disk's geometry. A block sealed in one context does not open in another. So a disk cannot be
  * shortened, lengthened or divided differently.
  */
-public record SealContext(DataKeyId sealId, SnapshotGeometry geometry) {
+public record SealContext(SealId sealId, SnapshotGeometry geometry) {
   /**
    * The number of bytes that {@link #encodeGeometry} writes: disk size, block count and segment
    * size, each as a u64.

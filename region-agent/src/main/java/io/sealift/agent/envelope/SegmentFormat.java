@@ -1,7 +1,7 @@
 package io.sealift.agent.envelope;
 
 import io.sealift.blocks.disk.BlockSet;
-import io.sealift.model.DataKeyId;
+import io.sealift.model.SealId;
 import io.sealift.security.cipher.BlockHash;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -84,7 +84,7 @@ final class SegmentFormat {
     putSealId(out, context.sealId());
   }
 
-  static void putSealId(ByteBuffer out, DataKeyId sealId) {
+  static void putSealId(ByteBuffer out, SealId sealId) {
     byte[] text = sealId.value().getBytes(StandardCharsets.US_ASCII);
     out.put(Arrays.copyOf(text, SEAL_ID_LENGTH));
   }

@@ -1,6 +1,6 @@
 package io.sealift.agent.envelope;
 
-import io.sealift.model.DataKeyId;
+import io.sealift.model.SealId;
 import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotGeometry;
 import io.sealift.model.SnapshotId;
@@ -29,7 +29,7 @@ public final class UnverifiedManifest {
   public record StableFields(
       RegionId region,
       SnapshotId snapshotId,
-      DataKeyId sealId,
+      SealId sealId,
       SnapshotGeometry geometry,
       WrappedKey wrappedKey) {}
 

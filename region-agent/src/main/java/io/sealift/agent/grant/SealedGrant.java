@@ -1,7 +1,7 @@
 package io.sealift.agent.grant;
 
 import io.sealift.agent.envelope.DataKey;
-import io.sealift.model.DataKeyId;
+import io.sealift.model.SealId;
 import io.sealift.security.cipher.PublicKeyCipher;
 import org.bouncycastle.crypto.InvalidCipherTextException;
 import org.bouncycastle.crypto.hpke.HPKE;
@@ -16,7 +16,7 @@ import org.bouncycastle.crypto.hpke.HPKEContextWithEncapsulation;
  */
 // The arrays are not copied: a grant is short-lived and contains no readable secret.
 @SuppressWarnings("ArrayRecordComponent")
-public record SealedGrant(DataKeyId sealId, byte[] encapsulation, byte[] ciphertext) {
+public record SealedGrant(SealId sealId, byte[] encapsulation, byte[] ciphertext) {
   static final int ENCAPSULATION_LENGTH = 32;
   static final int CIPHERTEXT_LENGTH = 48;
 
@@ -35,7 +35,7 @@ public record SealedGrant(DataKeyId sealId, byte[] encapsulation, byte[] ciphert
    * @throws IllegalArgumentException if the public key is not a usable X25519 key
    */
   public static SealedGrant seal(
-      DataKey dataKey, DataKeyId sealId, byte[] recipientPublicKey, String ticket) {
+      DataKey dataKey, SealId sealId, byte[] recipientPublicKey, String ticket) {
     if (recipientPublicKey.length != HpkeSuite.KEY_LENGTH) {
       throw new IllegalArgumentException(
           "grant key must have 32 bytes: " + recipientPublicKey.length);

@@ -7,7 +7,7 @@ import io.sealift.agent.transfer.FingerprintReply;
 import io.sealift.agent.transfer.SignedRequestFields;
 import io.sealift.blocks.patch.FingerprintExchange;
 import io.sealift.model.AgentId;
-import io.sealift.model.DataKeyId;
+import io.sealift.model.SealId;
 import io.sealift.model.FailureCode;
 import io.sealift.model.FailureException;
 import io.sealift.model.SnapshotId;
@@ -100,7 +100,7 @@ public final class SourceControlPortClient {
   public DataKey request(
       AgentRegistered agent,
       String ticket,
-      DataKeyId expectedSealId,
+      SealId expectedSealId,
       TraceParent trace,
       StopSignal stop)
       throws FailureException {
@@ -237,7 +237,7 @@ public final class SourceControlPortClient {
   }
 
   static DataKey openGrant(
-      GrantKeyPair grantKeys, AgentId agent, String body, String ticket, DataKeyId expectedSealId)
+      GrantKeyPair grantKeys, AgentId agent, String body, String ticket, SealId expectedSealId)
       throws FailureException {
     try {
       SealedGrant grant =

@@ -163,7 +163,8 @@ public final class DirectiveListener extends AgeAwareRecordHandler {
       case DirectiveMessage.KeyRingAccepted ring -> keyDirectives.apply(ring);
       case DirectiveMessage.KeyKnown key -> keyDirectives.apply(key);
       case RightWithdrawn withdrawn -> tickets.withdraw(withdrawn.right());
-      default -> {}
+      // AgentRegistryUpdater and CertificateRenewal handle these.
+      case DirectiveMessage.AgentAddress _, DirectiveMessage.CertificateRenewed _, DirectiveMessage.RegionRemoved _ -> {}
     }
   }
 }

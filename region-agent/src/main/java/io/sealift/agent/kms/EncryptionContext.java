@@ -2,7 +2,7 @@ package io.sealift.agent.kms;
 
 import io.sealift.agent.envelope.Manifest;
 import io.sealift.model.AccountId;
-import io.sealift.model.DataKeyId;
+import io.sealift.model.SealId;
 import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotId;
 import io.sealift.model.StoreId;
@@ -23,7 +23,7 @@ public record EncryptionContext(RegionId region, String resource, String text) {
    *
    * @param sealId the id of the data key
    */
-  public EncryptionContext(RegionId region, SnapshotId snapshotId, DataKeyId sealId) {
+  public EncryptionContext(RegionId region, SnapshotId snapshotId, SealId sealId) {
     this(
         region,
         snapshotId.value(),

@@ -161,7 +161,7 @@ public final class PatchService implements AutoCloseable {
    */
   public Optional<byte[]> exchangeFingerprints(TransferTicket.Pull ticket, FingerprintReply reply)
       throws FailureException, MessageFormatException {
-    VersionPair pair = versionPair(ticket, PatchKind.SURVEYED);
+    VersionPair pair = versionPair(ticket, PatchKind.FINGERPRINT_BASED);
     ReuseGranularity reuse =
         patchBase(ticket).atSource().isPresent()
             ? ReuseGranularity.ANY_BYTES

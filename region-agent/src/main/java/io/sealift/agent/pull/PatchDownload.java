@@ -98,7 +98,7 @@ public final class PatchDownload implements AutoCloseable {
       if (localBase.get().reuse() == ReuseGranularity.ANY_BYTES) {
         remainingKinds.add(PatchKind.SHARED);
       }
-      remainingKinds.add(PatchKind.SURVEYED);
+      remainingKinds.add(PatchKind.FINGERPRINT_BASED);
     }
   }
 
@@ -185,7 +185,7 @@ public final class PatchDownload implements AutoCloseable {
         downloader.path(
             kind == PatchKind.SHARED
                 ? BlockPortUrlPath.Kind.PATCHES
-                : BlockPortUrlPath.Kind.SURVEYED_PATCHES);
+                : BlockPortUrlPath.Kind.FINGERPRINT_BASED_PATCHES);
     for (int tries = 1; ; tries++) {
       byte[] head = awaitHead(path, secret);
       PatchCipher cipher = segment.patchKeys(secret).of(downloader.segment(), head);

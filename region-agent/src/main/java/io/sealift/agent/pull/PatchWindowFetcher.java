@@ -176,7 +176,7 @@ final class PatchWindowFetcher implements ParallelSegmentFetcher.FetchStrategy {
       LOGGER
           .atInfo()
           .addKeyValue("reason", e.getMessage())
-          .log("a unit of the patch is not usable");
+          .log("a patch window is not usable");
       return Optional.empty();
     }
   }

@@ -53,6 +53,7 @@ final class SiteViewAssembler {
       case ViewHead head -> pendingHead = Optional.of(head);
       case SiteMessage.PositionReached reached ->
           announcedPosition = Optional.of(AnnouncedPosition.after(announcedPosition(), reached));
+      // The listener's observer handles these.
       case SiteMessage.ClaimAnswered _,
           SiteMessage.PeerList _,
           SiteMessage.PeerAddresses _,

@@ -10,5 +10,5 @@ public enum PatchKind {
   /**
    * The source uses the page fingerprints that one site has sent. Only that site gets the patch.
    */
-  SURVEYED
+  FINGERPRINT_BASED
 }

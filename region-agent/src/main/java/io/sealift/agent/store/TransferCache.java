@@ -274,7 +274,7 @@ public final class TransferCache {
         sweep(files, Set.copyOf(store.snapshots()), now);
       }
     } catch (StoreException e) {
-      LOGGER.atInfo().addKeyValue("reason", e.getMessage()).log("spare files are not swept now");
+      LOGGER.atInfo().addKeyValue("reason", e.getMessage()).log("the transfer cache is not swept now");
     }
   }
 
@@ -344,7 +344,7 @@ public final class TransferCache {
           .atWarn()
           .addKeyValue("file", file.getFileName())
           .setCause(e)
-          .log("a spare file cannot be deleted");
+          .log("a file of the transfer cache cannot be deleted");
     }
   }
 }

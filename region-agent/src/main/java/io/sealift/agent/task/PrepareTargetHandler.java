@@ -7,7 +7,7 @@ import io.sealift.agent.kms.GeneratedDataKey;
 import io.sealift.agent.kms.KeyWrapper;
 import io.sealift.agent.kms.KmsException;
 import io.sealift.agent.store.SegmentStore;
-import io.sealift.model.DataKeyId;
+import io.sealift.model.SealId;
 import io.sealift.model.FailureCode;
 import io.sealift.model.FailureException;
 import io.sealift.model.IdSource;
@@ -75,7 +75,7 @@ public record PrepareTargetHandler(
 
   private PreparedSnapshot withNewDataKey(TaskMessage.PrepareTarget task, SnapshotPlan plan)
       throws KmsException {
-    DataKeyId sealId = new DataKeyId(DataKeyId.PREFIX + ids.next());
+    SealId sealId = new SealId(SealId.PREFIX + ids.next());
     EncryptionContext keyContext = new EncryptionContext(region, plan.snapshotId(), sealId);
     try (GeneratedDataKey dataKey =
         keyWrapper.generateDataKey(task.key(), task.account(), keyContext)) {

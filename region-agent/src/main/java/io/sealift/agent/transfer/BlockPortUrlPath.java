@@ -18,31 +18,33 @@ public record BlockPortUrlPath(Kind kind, SnapshotId snapshot, int segment, int 
   private static final Pattern PATH_PATTERN =
       Pattern.compile("/v1/([a-z-]+)/(s-[a-z0-9]{1,32})/(\\d{1,9})(?:/(\\d{1,9}))?");
 
-  /** The kind of resource. In the path, it is the constant's name in lower case, with hyphens. */
+  /** The kind of resource. */
   public enum Kind {
     /** The segment's file. */
-    SEGMENTS,
+    SEGMENTS("segments"),
     /** The segment's patch against the source's copy of the older version. */
-    PATCHES,
+    PATCHES("patches"),
     /**
      * A patch for the segment, computed from the fingerprints that the requesting site has sent of
      * its older version.
      */
-    SURVEYED_PATCHES,
+    FINGERPRINT_BASED_PATCHES("surveyed-patches"),
     /**
      * Asks the source to check the segment's head and one block. The response is one byte if both
      * are intact.
      */
-    CHECKS;
+    CHECKS("checks");
 
-    private String pathSegment() {
-      return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    private final String pathSegment;
+
+    Kind(String pathSegment) {
+      this.pathSegment = pathSegment;
     }
   }
 
   /** Returns the URL path of a segment's file or patch. */
   public static String of(Kind kind, SnapshotId snapshot, int segment) {
-    return "/v1/%s/%s/%d".formatted(kind.pathSegment(), snapshot, segment);
+    return "/v1/%s/%s/%d".formatted(kind.pathSegment, snapshot, segment);
   }
 
   public static String ofCheck(SnapshotId snapshot, int segment, int block) {
@@ -58,7 +60,7 @@ public record BlockPortUrlPath(Kind kind, SnapshotId snapshot, int segment, int 
     @Nullable String block = matcher.group(4);
     return Stream.of(Kind.values())
         .filter(kind ->
-            kind.pathSegment().equals(matcher.group(1)) && (kind == Kind.CHECKS) == (block != null))
+            kind.pathSegment.equals(matcher.group(1)) && (kind == Kind.CHECKS) == (block != null))
         .findAny()
         .map(kind ->
             new BlockPortUrlPath(

@@ -115,7 +115,7 @@ class RunningAttemptsTest {
   }
 
   @Test
-  void anAgentWithoutAttemptsSaysNothing() {
+  void anAgentWithoutAttemptsSendsNoReport() {
     AttemptContext attempt = attempt(1);
     running.register(attempt, Optional.empty(), () -> {});
     running.unregister(attempt);

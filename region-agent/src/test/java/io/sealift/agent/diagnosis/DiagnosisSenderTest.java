@@ -88,7 +88,7 @@ class DiagnosisSenderTest implements DiagnosisSender.DiagnosedAgent {
   }
 
   @Test
-  void itReportsAtItsStartOnAChangeAndOnceForEachRequest() throws Exception {
+  void theAgentReportsAtItsStartOnAChangeAndOnceForEachRequest() throws Exception {
     after(0);
     after(600);
     assertThat(sent).hasSize(1);
@@ -131,7 +131,7 @@ class DiagnosisSenderTest implements DiagnosisSender.DiagnosedAgent {
   }
 
   @Test
-  void aSlowStartIsNoAbsence() throws Exception {
+  void aSlowStartDoesNotCountAsAnOfflinePeriod() throws Exception {
     hasFault = false;
     isCutOff = true;
     sender.step(now);
@@ -165,7 +165,7 @@ class DiagnosisSenderTest implements DiagnosisSender.DiagnosedAgent {
   }
 
   @Test
-  void aRowOfFailedStartsIsOneReportAndOneAbsence() throws Exception {
+  void consecutiveFailedStartsGiveOneReportAndOneOfflinePeriod() throws Exception {
     for (int i = 0; i < 9; i++) {
       sender.reportFatalError("wrong store");
       stateStore.save();

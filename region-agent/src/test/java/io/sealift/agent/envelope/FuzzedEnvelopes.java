@@ -6,7 +6,7 @@ import io.sealift.blocks.disk.BlockHashes;
 import io.sealift.blocks.disk.BlockSet;
 import io.sealift.blocks.disk.DiskHashes;
 import io.sealift.model.AttemptId;
-import io.sealift.model.DataKeyId;
+import io.sealift.model.SealId;
 import io.sealift.model.SnapshotGeometry;
 import io.sealift.security.cipher.BlockHash;
 import java.nio.ByteBuffer;
@@ -19,7 +19,7 @@ import java.util.stream.IntStream;
 public final class FuzzedEnvelopes {
   private static final SnapshotGeometry SHAPE =
       new SnapshotGeometry(2 * 4096 + 100, 4096, 3 * 4096);
-  private static final SealContext GOLDEN = new SealContext(new DataKeyId("c-golden"), SHAPE);
+  private static final SealContext GOLDEN = new SealContext(new SealId("c-golden"), SHAPE);
   private static final int BLOCKS = SHAPE.blocksIn(0);
   private static final int HEAD_BYTES = SegmentFormat.headLength(BLOCKS);
   private static final DataKey KEY = goldenKey();

@@ -10,7 +10,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.agent.TestDisk;
 import io.sealift.agent.envelope.SealedSegments.SealedFile;
 import io.sealift.model.AttemptId;
-import io.sealift.model.DataKeyId;
+import io.sealift.model.SealId;
 import io.sealift.model.KeyId;
 import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotGeometry;
@@ -44,7 +44,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class GoldenFileTest {
   private static final SealContext GOLDEN =
       new SealContext(
-          new DataKeyId("c-golden"), new SnapshotGeometry(2 * 4096 + 100, 4096, 3 * 4096));
+          new SealId("c-golden"), new SnapshotGeometry(2 * 4096 + 100, 4096, 3 * 4096));
 
   /** Not compressed by the test, because releases of zstd give different frames. */
   private static final byte[] FRAME = HexFormat.of().parseHex("28b52ffd60000f03800061");

@@ -3,7 +3,7 @@ package io.sealift.agent.envelope;
 import io.sealift.blocks.disk.BlockHashes;
 import io.sealift.blocks.disk.BlockSet;
 import io.sealift.model.AttemptId;
-import io.sealift.model.DataKeyId;
+import io.sealift.model.SealId;
 import io.sealift.model.SnapshotGeometry;
 import io.sealift.model.digest.Hashes;
 import io.sealift.protocol.message.SegmentReceipt;
@@ -23,7 +23,7 @@ final class SealedSegments {
   /** 11 blocks in 2 segments of 8 and 3 blocks; the last block has 1000 bytes. */
   static final SealContext CONTEXT =
       new SealContext(
-          new DataKeyId("c-0123456789abcdef"),
+          new SealId("c-0123456789abcdef"),
           new SnapshotGeometry(10 * BLOCK_BYTES + 1000, BLOCK_BYTES, 8 * BLOCK_BYTES));
 
   /** A whole segment file and its receipt. */

@@ -8,7 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sealift.agent.envelope.SealedSegments.SealedFile;
-import io.sealift.model.DataKeyId;
+import io.sealift.model.SealId;
 import io.sealift.model.SnapshotGeometry;
 import io.sealift.security.cipher.AeadEngine;
 import java.nio.ByteBuffer;
@@ -170,7 +170,7 @@ class TamperedSegmentTest {
     SnapshotGeometry cut = CONTEXT.geometry();
     for (SealContext other :
         List.of(
-            new SealContext(new DataKeyId("c-other"), cut),
+            new SealContext(new SealId("c-other"), cut),
             new SealContext(
                 CONTEXT.sealId(), new SnapshotGeometry(cut.sizeBytes() + 1, 4096, 8 * 4096)),
             new SealContext(

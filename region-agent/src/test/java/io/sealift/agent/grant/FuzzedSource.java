@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.agent.envelope.DataKey;
 import io.sealift.model.AgentId;
-import io.sealift.model.DataKeyId;
+import io.sealift.model.SealId;
 import io.sealift.model.FailureException;
 import io.sealift.protocol.message.TextSanitizer;
 import io.sealift.runtime.json.StrictJson;
@@ -13,7 +13,7 @@ import java.util.Optional;
 /** The answers of a source's control port, for the fuzzer. */
 public final class FuzzedSource {
   private static final AgentId AGENT = new AgentId("agent-1");
-  private static final DataKeyId SEAL = new DataKeyId("c-1");
+  private static final SealId SEAL = new SealId("c-1");
   private static final GrantKeyPair KEYS = GrantKeyPair.generate();
 
   private FuzzedSource() {}

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sealift.agent.envelope.DataKey;
-import io.sealift.model.DataKeyId;
+import io.sealift.model.SealId;
 import io.sealift.runtime.json.StrictJson;
 import java.io.IOException;
 import java.util.HexFormat;
@@ -15,7 +15,7 @@ import org.bouncycastle.crypto.hpke.HPKEContextWithEncapsulation;
 import org.junit.jupiter.api.Test;
 
 class GrantTest {
-  private static final DataKeyId SEAL_ID = new DataKeyId("c-1");
+  private static final SealId SEAL_ID = new SealId("c-1");
   private static final String TICKET = "ticket text";
 
   private final GrantKeyPair pair = GrantKeyPair.generate();

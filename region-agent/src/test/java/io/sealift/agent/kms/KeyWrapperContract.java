@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sealift.agent.envelope.DataKey;
 import io.sealift.model.AccountId;
-import io.sealift.model.DataKeyId;
+import io.sealift.model.SealId;
 import io.sealift.model.FailureCode;
 import io.sealift.model.KeyId;
 import io.sealift.model.KeyReference;
@@ -25,7 +25,7 @@ public abstract class KeyWrapperContract {
   protected static final AccountId OWNER = new AccountId("owner");
   protected static final AccountId STRANGER = new AccountId("stranger");
   protected static final EncryptionContext CONTEXT =
-      new EncryptionContext(REGION, new SnapshotId("s-1"), new DataKeyId("c-1"));
+      new EncryptionContext(REGION, new SnapshotId("s-1"), new SealId("c-1"));
 
   /** A wrapper with the region's own two keys. */
   protected abstract KeyWrapper wrapper();
@@ -60,8 +60,8 @@ public abstract class KeyWrapperContract {
 
     for (EncryptionContext other :
         List.of(
-            new EncryptionContext(REGION, new SnapshotId("s-2"), new DataKeyId("c-1")),
-            new EncryptionContext(REGION, new SnapshotId("s-1"), new DataKeyId("c-2")),
+            new EncryptionContext(REGION, new SnapshotId("s-2"), new SealId("c-1")),
+            new EncryptionContext(REGION, new SnapshotId("s-1"), new SealId("c-2")),
             EncryptionContext.ofPassphrase(
                 REGION,
                 new AccountId("acme"),
@@ -69,7 +69,7 @@ public abstract class KeyWrapperContract {
                 new AccountId("acme"),
                 CONTEXT.text()),
             new EncryptionContext(
-                new RegionId("region-b"), new SnapshotId("s-1"), new DataKeyId("c-1")))) {
+                new RegionId("region-b"), new SnapshotId("s-1"), new SealId("c-1")))) {
       assertRefused(FailureCode.KEY_NOT_FOUND, () -> kms.unwrap(wrapped, other));
     }
   }
@@ -78,7 +78,7 @@ public abstract class KeyWrapperContract {
   void anotherRegionsContextIsNotWrapped() {
     EncryptionContext foreign =
         new EncryptionContext(
-            new RegionId("region-b"), new SnapshotId("s-1"), new DataKeyId("c-1"));
+            new RegionId("region-b"), new SnapshotId("s-1"), new SealId("c-1"));
 
     assertRefused(
         FailureCode.KEY_NOT_FOUND,

@@ -10,7 +10,7 @@ import io.sealift.blocks.disk.BlockCompression;
 import io.sealift.blocks.disk.BlockHashes;
 import io.sealift.blocks.disk.VerifiedBlockBuffer;
 import io.sealift.model.AttemptId;
-import io.sealift.model.DataKeyId;
+import io.sealift.model.SealId;
 import io.sealift.model.FailureException;
 import io.sealift.model.SnapshotGeometry;
 import io.sealift.runtime.schedule.SystemRuntime;
@@ -52,7 +52,7 @@ public final class ShuffledSegment {
   private SegmentEncryptor sealer() {
     try (DataKey key = DataKey.takeOwnershipOf(new byte[32])) {
       return new SegmentEncryptor(
-          key, new SealContext(new DataKeyId("c-1"), GEOMETRY), hashes, new byte[32]);
+          key, new SealContext(new SealId("c-1"), GEOMETRY), hashes, new byte[32]);
     }
   }
 

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The limit of spare files, and when they are deleted. The files here are sparse. */
+/** The limit of the transfer cache, and when its files are deleted. The files here are sparse. */
 class TransferCacheTest {
   private static final SnapshotId NEWER = new SnapshotId("s-2");
   private static final SnapshotId OLDER = new SnapshotId("s-1");
@@ -133,13 +133,13 @@ class TransferCacheTest {
   @Test
   void theSweepDeletesTheFilesOfSnapshotsThatAreGone() throws Exception {
     Path kept = patch(100);
-    Path surveyed = created(cache.patchPath(NEWER, 0, "pages_south_s-9"), 100);
+    Path fingerprintBased = created(cache.patchPath(NEWER, 0, "pages_south_s-9"), 100);
     created(cache.patchPath(NEWER, 0, "s-9"), 100);
     created(cache.patchPath(new SnapshotId("s-9"), 0, OLDER.value()), 100);
 
     cache.sweep(store, START);
 
-    assertThat(left()).containsExactlyInAnyOrder(kept, surveyed);
+    assertThat(left()).containsExactlyInAnyOrder(kept, fingerprintBased);
   }
 
   @Test

@@ -11,7 +11,7 @@ import io.sealift.agent.envelope.SegmentDecryptor;
 import io.sealift.agent.envelope.SegmentEncryptor;
 import io.sealift.blocks.disk.BlockHashes;
 import io.sealift.model.AttemptId;
-import io.sealift.model.DataKeyId;
+import io.sealift.model.SealId;
 import io.sealift.model.KeyReference;
 import io.sealift.model.SnapshotGeometry;
 import io.sealift.model.SnapshotId;
@@ -125,7 +125,7 @@ class CopyCountsTest {
   @Test
   void sealingAndOpeningABlockAllocatesNothingOfItsSize() throws Exception {
     ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
-    SealContext content = new SealContext(new DataKeyId(DataKeyId.PREFIX + "counts"), GEOMETRY);
+    SealContext content = new SealContext(new SealId(SealId.PREFIX + "counts"), GEOMETRY);
     byte[] plain = new byte[BLOCK];
     byte[] sealed = new byte[BLOCK];
     byte[] salt = new byte[32];

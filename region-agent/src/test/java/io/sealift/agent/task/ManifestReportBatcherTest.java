@@ -11,7 +11,7 @@ import io.sealift.agent.envelope.ManifestCodec;
 import io.sealift.model.AgentId;
 import io.sealift.model.AttemptId;
 import io.sealift.model.CopyJobId;
-import io.sealift.model.DataKeyId;
+import io.sealift.model.SealId;
 import io.sealift.model.FailureCode;
 import io.sealift.model.KeyId;
 import io.sealift.model.KeyReference;
@@ -95,7 +95,7 @@ class ManifestReportBatcherTest {
     return new DiscoveredSnapshot(
         new SnapshotGeometry(segments * 4096L, 4096, 4096),
         DiskDigest.of(new byte[32]),
-        new PreparedSnapshot(id, new DataKeyId("c-1"), new WrappedKey(KEY, 1, "x".repeat(4096))),
+        new PreparedSnapshot(id, new SealId("c-1"), new WrappedKey(KEY, 1, "x".repeat(4096))),
         KeyReference.DEFAULT,
         Optional.empty(),
         new CommittedSnapshot(id, "ab".repeat(32), "f".repeat(segments / 4), 1, 2),

@@ -29,7 +29,7 @@ final class FollowOptionsTest {
   }
 
   @Test
-  void aFileOfKeysIsFoundFromWhereTheUserTypes(@TempDir Path directory) throws Exception {
+  void aRelativeTrustFileIsResolvedAgainstTheWorkingDirectory(@TempDir Path directory) throws Exception {
     Path keys = Files.createFile(directory.resolve("key.pub"));
 
     ImageFollowConfig config =
@@ -40,7 +40,7 @@ final class FollowOptionsTest {
 
   @ParameterizedTest
   @CsvSource({"--set=sshkeys=missing.pub, missing.pub", "--bus=nvme, --bus: must be"})
-  void aMistakeShowsBeforeAnyProgramRuns(String option, String message) {
+  void anInvalidOptionIsRefusedBeforeAnyProgramRuns(String option, String message) {
     assertThatThrownBy(() -> entry(option))
         .isInstanceOf(CommandFailure.class)
         .hasMessageContaining(message);

@@ -51,21 +51,21 @@ class UploadTest extends WithTransfers {
 
     CliRun run = importing(Files.write(file, disk), "--transfer", "compact");
 
-    // Four new pages, one for the survey, and one page of padding for each segment.
+    // Four new pages, one for the fingerprint exchange, and one page of padding for each segment.
     assertThat(run.json().path("sentBytes").asInt())
         .as(run.err())
         .isLessThan((4 + 1 + disk.length / (4 * BLOCK) + 1) * PAGE);
     assertThat(stored("golden:2", 0)).isEqualTo(disk);
   }
 
-  /** The length of a unit says something about its content. */
+  /** The length of a window says something about its content. */
   @Test
-  void aPlainImportSendsNoUnitAlsoIfTheAgentAsks() throws IOException {
+  void aPlainImportSendsNoWindowAlsoIfTheAgentAsks() throws IOException {
     byte[] disk = new byte[2 * BLOCK];
     Arrays.fill(disk, (byte) 'a');
     agent.fault =
         n -> {
-          agent.alwaysWantsUnits = n == 1;
+          agent.alwaysWantsWindows = n == 1;
           return 0;
         };
 

@@ -157,21 +157,25 @@ public final class ImageIndex {
   }
 
   private void keyChanged(@Nullable RegionKey before, @Nullable RegionKey after) {
-    if (!statusInputs(before).equals(statusInputs(after))) {
+    if (changesStatus(before, after)) {
       RegionKey key = after == null ? Objects.requireNonNull(before) : after;
       reindex(imagesByKey.getOrDefault(KeyReference.of(key.description().keyId()), Set.of()));
     }
   }
 
-  /**
-   * Returns an encryption key's state, its missing versions, and whether it is destroyed. If this
-   * list changes, the key's images can change their status. An unknown key (null) counts as
-   * enabled.
-   */
-  static List<Object> statusInputs(@Nullable RegionKey key) {
-    return key == null
-        ? List.of(KeyState.ENABLED, List.of(), false)
-        : List.of(key.description().state(), key.missingVersions(), key.isDestroyed());
+  /** The parts of an encryption key that the status of its images depends on. */
+  private record KeyStatus(KeyState state, List<Integer> missingVersions, boolean isDestroyed) {
+    /** An unknown key counts as enabled. */
+    static KeyStatus of(@Nullable Entity entity) {
+      return entity instanceof RegionKey key
+          ? new KeyStatus(key.description().state(), key.missingVersions(), key.isDestroyed())
+          : new KeyStatus(KeyState.ENABLED, List.of(), false);
+    }
+  }
+
+  /** Whether this is a change of a key that can alter the status of its images. */
+  static boolean changesStatus(@Nullable Entity before, @Nullable Entity after) {
+    return !KeyStatus.of(before).equals(KeyStatus.of(after));
   }
 
   private void reindex(Collection<ImageId> ids) {

@@ -1,5 +1,6 @@
 package io.sealift.coordinator.state.index;
 
+import java.util.Objects;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.EntityLookup;
 import io.sealift.coordinator.state.Image;
@@ -51,27 +52,25 @@ public final class UnsettledVersionIndex {
     if (cache.isEmpty()) {
       return;
     }
-    if (!effectOnAll(before).equals(effectOnAll(after))) {
+    if (affectsAllNames(before, after)) {
       cache.clear();
     }
     invalidate(before, after);
     invalidate(after, before);
   }
 
-  /** Returns the part of an entity that decides which regions exist, or which images are usable. */
-  private Object effectOnAll(@Nullable Entity entity) {
-    if (entity instanceof RegionKey key
-        && !ImageIndex.statusInputs(key).equals(ImageIndex.statusInputs(null))) {
-      return ImageIndex.statusInputs(key);
-    }
-    boolean affectsAllNames =
-        entity instanceof Region
-            || entity instanceof Restore
-            || (entity instanceof RegionStore store && store.missing().isPresent())
-            || (entity instanceof KeyRingRecord ring
-                && ring.condition() == KeyRingCondition.MISSING)
-            || (entity instanceof Snapshot disk && UnusableReason.lacksKey(state, disk));
-    return affectsAllNames ? Optional.ofNullable(entity) : Optional.empty();
+  /** Whether the change can alter which regions exist, or which images are usable. */
+  private boolean affectsAllNames(@Nullable Entity before, @Nullable Entity after) {
+    return ImageIndex.changesStatus(before, after)
+        || ((concernsAllNames(before) || concernsAllNames(after)) && !Objects.equals(before, after));
+  }
+
+  private boolean concernsAllNames(@Nullable Entity entity) {
+    return entity instanceof Region
+        || entity instanceof Restore
+        || (entity instanceof RegionStore store && store.missing().isPresent())
+        || (entity instanceof KeyRingRecord ring && ring.condition() == KeyRingCondition.MISSING)
+        || (entity instanceof Snapshot disk && UnusableReason.lacksKey(state, disk));
   }
 
   private void invalidate(@Nullable Entity entity, @Nullable Entity other) {

@@ -8,7 +8,7 @@ import io.sealift.coordinator.state.KeyRingRecord;
 import io.sealift.coordinator.state.RegionKey;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.model.AgentId;
-import io.sealift.model.DataKeyId;
+import io.sealift.model.SealId;
 import io.sealift.model.KeyId;
 import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotId;
@@ -63,7 +63,7 @@ class KeyDirectivesTest {
     WrappedKey underVault = new WrappedKey(new KeyId("key-1"), 1, "dmF1bHQ6djE6AAAA");
 
     changes.put(
-        disk.prepared(new PreparedSnapshot(disk.snapshotId(), new DataKeyId("c-1"), underVault)));
+        disk.prepared(new PreparedSnapshot(disk.snapshotId(), new SealId("c-1"), underVault)));
 
     assertThat(KeyDirectiveFactory.changed(changes))
         .singleElement()

@@ -27,7 +27,7 @@ import io.sealift.coordinator.state.index.ImageIndex;
 import io.sealift.model.AccountId;
 import io.sealift.model.AgentId;
 import io.sealift.model.CopyJobId;
-import io.sealift.model.DataKeyId;
+import io.sealift.model.SealId;
 import io.sealift.model.ImageId;
 import io.sealift.model.KeyId;
 import io.sealift.model.KeyRingId;
@@ -93,7 +93,7 @@ class KeyRingTest {
     PreparedSnapshot prepared =
         new PreparedSnapshot(
             task.snapshots().get(0).snapshotId(),
-            new DataKeyId(DataKeyId.PREFIX + version),
+            new SealId(SealId.PREFIX + version),
             new WrappedKey(key, version, "wrapped"));
     cluster.report(
         new ReportMessage.TargetPrepared(task.head(), cluster.attempt(), AGENT, List.of(prepared)));

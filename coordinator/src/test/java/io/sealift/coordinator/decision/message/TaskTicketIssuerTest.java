@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.coordinator.state.AgentTask;
 import io.sealift.model.CopyJobId;
-import io.sealift.model.DataKeyId;
+import io.sealift.model.SealId;
 import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotId;
 import io.sealift.model.TaskId;
@@ -25,7 +25,7 @@ class TaskTicketIssuerTest {
   private static final RegionId SOUTH = new RegionId("south");
   private static final CopyJobId JOB = new CopyJobId("j-1");
   private static final SourceSnapshot SOURCE =
-      new SourceSnapshot(NORTH, new SnapshotId("s-1"), new DataKeyId("c-1"));
+      new SourceSnapshot(NORTH, new SnapshotId("s-1"), new SealId("c-1"));
   private static final Optional<TransferTicket.PatchBase> OLDER =
       Optional.of(
           new TransferTicket.PatchBase(new SnapshotId("s-2"), Optional.of(new SnapshotId("s-3"))));

@@ -1,5 +1,6 @@
 package io.sealift.agent.kms.local;
 
+import io.soabase.recordbuilder.core.RecordBuilder;
 import io.sealift.agent.kms.KmsException;
 import io.sealift.model.AccountId;
 import io.sealift.model.FailureCode;
@@ -28,6 +29,7 @@ import java.util.Optional;
  * @param revision see {@link KeyDescription#revision}
  * @param formerState see {@link KeyDescription#formerState}
  */
+@RecordBuilder
 record LocalKey(
     KeyId keyId,
     Optional<AccountId> owner,
@@ -40,7 +42,7 @@ record LocalKey(
     Optional<KeyRotation> rotation,
     List<TaskId> changes,
     long revision,
-    Optional<KeyState> formerState) {
+    Optional<KeyState> formerState) implements LocalKeyBuilder.With {
   // How many task ids a key keeps to detect duplicates. Ample, because changes run one at a time.
   private static final int MAX_REMEMBERED_CHANGES = 32;
 
@@ -69,19 +71,17 @@ record LocalKey(
       Optional<KeyReference> alias,
       String description,
       Instant now) {
-    return new LocalKey(
-        keyId,
-        owner,
-        alias,
-        KeyState.ENABLED,
-        1,
-        description,
-        now,
-        Optional.empty(),
-        Optional.empty(),
-        List.of(),
-        0,
-        Optional.empty());
+    return LocalKeyBuilder.builder()
+.keyId(keyId)
+.owner(owner)
+.alias(alias)
+.state(KeyState.ENABLED)
+.version(1)
+.description(description)
+.createdAt(now)
+.changes(List.of())
+.revision(0)
+.build();
   }
 
   LocalKey enabled() throws KmsException {
@@ -189,35 +189,11 @@ record LocalKey(
       String newDescription,
       Optional<KeyRotation> newRotation,
       List<TaskId> newChanges) {
-    return new LocalKey(
-        keyId,
-        owner,
-        alias,
-        newState,
-        1 + newRotation.orElse(KeyRotation.NONE).madeAt().size(),
-        newDescription,
-        createdAt,
-        newDeletionAt,
-        newRotation,
-        newChanges,
-        revision,
-        formerState);
+    return with().state(newState).version(1 + newRotation.orElse(KeyRotation.NONE).madeAt().size()).description(newDescription).deletionAt(newDeletionAt).rotation(newRotation).changes(newChanges).build();
   }
 
   private LocalKey withRevisionAndFormerState(long newRevision, Optional<KeyState> newFormerState) {
-    return new LocalKey(
-        keyId,
-        owner,
-        alias,
-        state,
-        version,
-        description,
-        createdAt,
-        deletionAt,
-        rotation,
-        changes,
-        newRevision,
-        newFormerState);
+    return with().revision(newRevision).formerState(newFormerState).build();
   }
 
   /**
@@ -301,7 +277,7 @@ record LocalKey(
         changes);
   }
 
-  LocalKey withDescription(String text) throws KmsException {
+  LocalKey withCheckedDescription(String text) throws KmsException {
     requireNotPending();
     return with(state, deletionAt, text, rotation, changes);
   }

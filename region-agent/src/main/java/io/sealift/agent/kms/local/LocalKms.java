@@ -159,7 +159,7 @@ public final class LocalKms implements Kms {
                 case CANCEL_DELETION -> key.notPendingDeletion(task.enable().orElse(false));
                 case ROTATE -> key.rotated(now);
                 case SET_ROTATION -> key.withRotationInterval(task.rotationSeconds(), now);
-                case DESCRIBE -> key.withDescription(task.description());
+                case DESCRIBE -> key.withCheckedDescription(task.description());
               };
           if (task.action().withdraws()) {
             unsavedWithdrawals.put(task.head().taskId(), updatedKey);

@@ -152,8 +152,8 @@ public final class BlockServer extends AgentHttpServer {
         switch (path.kind()) {
           case SEGMENTS -> prepareSegment(request, path.snapshot(), path.segment(), range);
           case PATCHES -> preparePatch(request, ticket, PatchKind.SHARED, path.segment(), range);
-          case SURVEYED_PATCHES ->
-              preparePatch(request, ticket, PatchKind.SURVEYED, path.segment(), range);
+          case FINGERPRINT_BASED_PATCHES ->
+              preparePatch(request, ticket, PatchKind.FINGERPRINT_BASED, path.segment(), range);
           case CHECKS -> prepareCheck(request, ticket, path);
         };
     return TrafficShaper.withSendLimit(request, ticket, response);

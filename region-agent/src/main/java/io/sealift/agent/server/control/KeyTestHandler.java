@@ -7,7 +7,7 @@ import io.sealift.agent.kms.KeyWrapper;
 import io.sealift.agent.kms.KmsException;
 import io.sealift.agent.transfer.HttpRefusalException;
 import io.sealift.agent.transfer.TicketAuthorizer;
-import io.sealift.model.DataKeyId;
+import io.sealift.model.SealId;
 import io.sealift.model.SnapshotId;
 import io.sealift.model.TraceParent;
 import io.sealift.protocol.message.KeyTestRequest;
@@ -33,7 +33,7 @@ record KeyTestHandler(TicketAuthorizer authorizer, KeyWrapper keyWrapper) {
     KeyWrapper auditedWrapper =
         keyWrapper.on(KeyAuditContext.of("key-check", Optional.empty()).in(trace));
     EncryptionContext context =
-        new EncryptionContext(ticket.region(), NO_SNAPSHOT, new DataKeyId("c-0"));
+        new EncryptionContext(ticket.region(), NO_SNAPSHOT, new SealId("c-0"));
     try (GeneratedDataKey dataKey =
         auditedWrapper.generateDataKey(testRequest.key(), testRequest.account(), context)) {
       auditedWrapper.unwrap(dataKey.wrapped(), context).close();

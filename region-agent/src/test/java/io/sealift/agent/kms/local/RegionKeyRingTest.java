@@ -10,7 +10,7 @@ import io.sealift.agent.kms.KmsException;
 import io.sealift.agent.kms.ManualTime;
 import io.sealift.model.AccountId;
 import io.sealift.model.CopyJobId;
-import io.sealift.model.DataKeyId;
+import io.sealift.model.SealId;
 import io.sealift.model.FailureCode;
 import io.sealift.model.KeyId;
 import io.sealift.model.KeyReference;
@@ -54,7 +54,7 @@ class RegionKeyRingTest {
   private static final KeyId KEY = new KeyId("key-a");
   private static final KeyId LATER = new KeyId("key-b");
   private static final EncryptionContext CONTEXT =
-      new EncryptionContext(REGION, new SnapshotId("s-1"), new DataKeyId("c-1"));
+      new EncryptionContext(REGION, new SnapshotId("s-1"), new SealId("c-1"));
 
   @TempDir private Path home;
   private final ManualTime clock = new ManualTime(Instant.parse("2026-01-01T00:00:00Z"));

@@ -42,7 +42,7 @@ class SendfileWatchdogTest {
   }
 
   @Test
-  void aSlowClientIsNoReasonForASuspicion() {
+  void aSlowClientDoesNotMakeTheFileSuspect() {
     var _ = watch.begin(new SnapshotId("s-1"), 7, loop);
 
     for (int each = 0; each < 3 * SendfileWatchdog.MAX_BLOCKED_SECONDS; each++) {

@@ -60,7 +60,7 @@ class ManagementPortTest {
   }
 
   @Test
-  void itGoesWithItsAddressAndKeepsItsPort() throws Exception {
+  void theServerMovesToANewAddressAndKeepsItsPort() throws Exception {
     try (ManagementPort port = open()) {
       int number = port.port();
       assertThat(ask(HERE, port)).isEqualTo(200);
@@ -80,7 +80,7 @@ class ManagementPortTest {
   }
 
   @Test
-  void itStaysWhereItIsWhileThereIsNoAddress() throws Exception {
+  void theServerKeepsListeningWhileNoAddressIsFound() throws Exception {
     try (ManagementPort port = open()) {
       wanted = Optional.empty();
       port.rebindIfMoved();
@@ -90,7 +90,7 @@ class ManagementPortTest {
   }
 
   @Test
-  void itDoesNotOpenWithoutAnAddress() {
+  void theServerDoesNotStartWithoutAnAddress() {
     wanted = Optional.empty();
 
     assertThatThrownBy(this::open)

@@ -9,7 +9,7 @@ import io.sealift.agent.envelope.SegmentHead;
 import io.sealift.blocks.disk.BlockHashes;
 import io.sealift.blocks.disk.BlockSet;
 import io.sealift.model.AttemptId;
-import io.sealift.model.DataKeyId;
+import io.sealift.model.SealId;
 import io.sealift.model.SnapshotGeometry;
 import io.sealift.security.cipher.BlockHash;
 import java.security.SecureRandom;
@@ -37,7 +37,7 @@ public class SealingBenchmark {
   private final SnapshotGeometry geometry =
       new SnapshotGeometry((long) BLOCK * BLOCKS, BLOCK, BLOCK * BLOCKS);
   private final SealContext content =
-      new SealContext(new DataKeyId(DataKeyId.PREFIX + "jmh"), geometry);
+      new SealContext(new SealId(SealId.PREFIX + "jmh"), geometry);
   private final SecureRandom random = new SecureRandom();
   private final DataKey key = DataKey.generate(random);
   private final byte[] plain = new byte[BLOCK];

@@ -2,7 +2,7 @@ package io.sealift.benchmark.scale;
 
 import io.sealift.model.AgentId;
 import io.sealift.model.AttemptId;
-import io.sealift.model.DataKeyId;
+import io.sealift.model.SealId;
 import io.sealift.model.IdSource;
 import io.sealift.model.KeyId;
 import io.sealift.model.RandomIdSource;
@@ -108,7 +108,7 @@ final class StubAgents {
               .map(plan ->
                   new PreparedSnapshot(
                       plan.snapshotId(),
-                      new DataKeyId(DataKeyId.PREFIX + ids.next()),
+                      new SealId(SealId.PREFIX + ids.next()),
                       new WrappedKey(
                           new KeyId(KeyId.PREFIX + "bench"),
                           1,

@@ -383,7 +383,7 @@ class ArchitectureTest {
                 "io.sealift.agent.kms.local..",
                 "io.sealift.agent.site..")
             .and()
-            // Spare files are on the agent's own disk, with each kind of store.
+            // The transfer cache is on the agent's own disk, with each kind of store.
             .doNotHaveSimpleName("TransferCache")
             .should()
             .callMethod(Path.class, "resolve", String.class)

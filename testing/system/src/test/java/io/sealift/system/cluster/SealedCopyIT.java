@@ -17,7 +17,7 @@ import io.sealift.agent.envelope.DataKey;
 import io.sealift.agent.kms.EncryptionContext;
 import io.sealift.agent.kms.local.LocalKms;
 import io.sealift.client.ClientSettings;
-import io.sealift.model.DataKeyId;
+import io.sealift.model.SealId;
 import io.sealift.model.KeyId;
 import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotId;
@@ -260,7 +260,7 @@ class SealedCopyIT {
           new EncryptionContext(
               region,
               new SnapshotId(snapshot.getKey()),
-              new DataKeyId(prepared.path("sealId").asText()));
+              new SealId(prepared.path("sealId").asText()));
       try (DataKey key =
           kms.unwrap(
               new WrappedKey(

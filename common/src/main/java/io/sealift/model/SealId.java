@@ -8,11 +8,11 @@ import com.fasterxml.jackson.annotation.JsonValue;
  * different keys. The id is part of the authenticated data of every block. Form: {@code c-} and up
  * to 32 lower-case letters or digits.
  */
-public record DataKeyId(@JsonValue String value) implements ComparableId<DataKeyId> {
+public record SealId(@JsonValue String value) implements ComparableId<SealId> {
   public static final String PREFIX = "c-";
 
   @JsonCreator
-  public DataKeyId {
+  public SealId {
     IdFormat.requirePrefixed("seal id", PREFIX, value);
   }
 
