@@ -352,7 +352,8 @@ public final class FakeAgent implements AutoCloseable {
               SystemRuntime.INSTANCE, source.hashes(), writer, buffer, StopSignal.NONE);
       receiver.reuseLocalBlocks(base);
       // It measures nothing, because a busy machine must not look like a slow link.
-      if ((transfer == TransferMode.COMPACT || alwaysWantsWindows) && !receiver.missing().isEmpty()) {
+      if ((transfer == TransferMode.COMPACT || alwaysWantsWindows)
+          && !receiver.missing().isEmpty()) {
         source.receivePatch(
             receiver,
             base,

@@ -11,6 +11,7 @@ import io.sealift.coordinator.account.KafkaRecordAuthenticator;
 import io.sealift.coordinator.account.NonceCache;
 import io.sealift.coordinator.account.SecretSealer;
 import io.sealift.coordinator.api.ApiServices;
+import io.sealift.coordinator.api.ApiServicesBuilder;
 import io.sealift.coordinator.audit.ClusterAuditLog;
 import io.sealift.coordinator.audit.CoordinatorAuditLogger;
 import io.sealift.coordinator.audit.KeyRegionLookup;
@@ -370,36 +371,38 @@ public final class Coordinator implements AutoCloseable {
     var otherAuditLogs =
         registerCloseable(new KafkaAuditExchange(nonceLog, coordinatorId, ownAuditLog, runtime));
     ApiServices services =
-        new ApiServices(
-            coordinatorId,
-            dataDirectory,
-            sender,
-            replica,
-            archive,
-            agents,
-            progress,
-            new Authenticator(
-                replica,
-                sealer,
-                nonces,
-                nonceLog,
-                AuthFailureLimiter.withDefaultLimit(environment.meters()),
-                keyUses),
-            new AccessKeyFactory(sealer, ids),
-            ticketSigner,
-            new CopyDryRunPlanner(policy, agents, runtime),
-            policy.catalog(),
-            settings.maxTargets(),
-            waiter,
-            auditLogger,
-            new ClusterAuditLog(ownAuditLog, roster, otherAuditLogs),
-            health,
-            kafkaAccess,
-            certificates,
-            backups,
-            ids,
-            runtime,
-            new ClusterTunnels(settings.localTargets(), messenger::send));
+        ApiServicesBuilder.builder()
+            .coordinatorId(coordinatorId)
+            .dataDirectory(dataDirectory)
+            .commands(sender)
+            .replica(replica)
+            .archive(archive)
+            .agents(agents)
+            .progress(progress)
+            .authenticator(
+                new Authenticator(
+                    replica,
+                    sealer,
+                    nonces,
+                    nonceLog,
+                    AuthFailureLimiter.withDefaultLimit(environment.meters()),
+                    keyUses))
+            .accessKeys(new AccessKeyFactory(sealer, ids))
+            .tickets(ticketSigner)
+            .dryRun(new CopyDryRunPlanner(policy, agents, runtime))
+            .catalogPolicy(policy.catalog())
+            .maxTargets(settings.maxTargets())
+            .waiter(waiter)
+            .auditLogger(auditLogger)
+            .auditLog(new ClusterAuditLog(ownAuditLog, roster, otherAuditLogs))
+            .health(health)
+            .kafkaAccess(kafkaAccess)
+            .certificates(certificates)
+            .backups(backups)
+            .ids(ids)
+            .runtime(runtime)
+            .tunnels(new ClusterTunnels(settings.localTargets(), messenger::send))
+            .build();
     // Start this before the API, so that no response blames a site for this coordinator's downtime.
     Instant now = runtime.instant();
     replica.visit(

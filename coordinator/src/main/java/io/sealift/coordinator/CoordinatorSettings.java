@@ -22,6 +22,7 @@ import io.sealift.runtime.config.ExposedPortCheck;
 import io.sealift.runtime.telemetry.LogFormat;
 import io.sealift.security.tls.CertificateFiles;
 import io.sealift.security.tls.CertificateSettings;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -52,6 +53,7 @@ import java.util.stream.Stream;
  * @param audit where the audit log is written
  * @param proxyProtocol whether connections to the API begin with a header of the PROXY protocol
  */
+@RecordBuilder
 public record CoordinatorSettings(
     Optional<String> coordinatorId,
     Set<RegionId> regions,
@@ -355,29 +357,34 @@ public record CoordinatorSettings(
 
   /** Returns the settings of a coordinator whose tunnels lead to other services of its machine. */
   public static CoordinatorSettings of(ConfigValues values, LocalTargets localTargets) {
-    return new CoordinatorSettings(
-        values.find(ID),
-        Set.copyOf(values.get(REGIONS)),
-        new KafkaSettings(values.get(BOOTSTRAP_SERVERS), values.passThrough())
-            .withTopics(values.get(Topics.PREFIX)),
-        values.get(DATA_DIRECTORY),
-        values.find(BACKUP_DIRECTORY),
-        values.get(BIND_HOST),
-        values.get(PORT),
-        values.find(LOOPBACK_PORT),
-        MetricsAddress.of(values),
-        values.get(MAX_TARGETS),
-        values.get(RUNNING_PER_REGION),
-        values.get(REPLICATION_FACTOR),
-        values.get(DISK_RESERVE),
-        ARCHIVE_AFTER,
-        catalog(values),
-        values.get(OLD_SIGNATURE) ? LegacySignaturePolicy.ACCEPTED : LegacySignaturePolicy.REFUSED,
-        values.find(KMS_REGION),
-        TLS.read(values),
-        CertificateAuthoritySettings.of(values),
-        AuditSettings.of(values),
-        localTargets.withBrokersOf(values),
-        values.get(PROXY_PROTOCOL));
+    return CoordinatorSettingsBuilder.builder()
+        .coordinatorId(values.find(ID))
+        .regions(Set.copyOf(values.get(REGIONS)))
+        .kafka(
+            new KafkaSettings(values.get(BOOTSTRAP_SERVERS), values.passThrough())
+                .withTopics(values.get(Topics.PREFIX)))
+        .dataDirectory(values.get(DATA_DIRECTORY))
+        .backupDirectory(values.find(BACKUP_DIRECTORY))
+        .bindHost(values.get(BIND_HOST))
+        .port(values.get(PORT))
+        .loopbackPort(values.find(LOOPBACK_PORT))
+        .metrics(MetricsAddress.of(values))
+        .maxTargets(values.get(MAX_TARGETS))
+        .runningPerRegion(values.get(RUNNING_PER_REGION))
+        .replicationFactor(values.get(REPLICATION_FACTOR))
+        .diskReserve(values.get(DISK_RESERVE))
+        .archiveAfter(ARCHIVE_AFTER)
+        .catalog(catalog(values))
+        .oldSignature(
+            values.get(OLD_SIGNATURE)
+                ? LegacySignaturePolicy.ACCEPTED
+                : LegacySignaturePolicy.REFUSED)
+        .kmsRegion(values.find(KMS_REGION))
+        .certificate(TLS.read(values))
+        .authority(CertificateAuthoritySettings.of(values))
+        .audit(AuditSettings.of(values))
+        .localTargets(localTargets.withBrokersOf(values))
+        .proxyProtocol(values.get(PROXY_PROTOCOL))
+        .build();
   }
 }

@@ -27,6 +27,7 @@ import io.sealift.model.SnapshotId;
 import io.sealift.protocol.api.BandwidthCalendar;
 import io.sealift.protocol.api.JobApi.PlannedTarget;
 import io.sealift.protocol.api.JobApi.TargetProblem;
+import io.sealift.protocol.api.JobApiPlannedTargetBuilder;
 import io.sealift.protocol.message.AgentMessage.AgentRegistered;
 import io.sealift.protocol.message.CopyRequest;
 import io.sealift.protocol.message.LinkProbeResult;
@@ -112,23 +113,28 @@ public record CopyDryRunPlanner(EnginePolicy policy, LiveAgents agents, InstantS
             transferBytes
                 .or(() -> fullBytes)
                 .flatMap(bytes -> secondsToTransfer(estimator, rateLimit, measuredRate, bytes)));
-    return new PlannedTarget(
-        region,
-        false,
-        plan.bytes(),
-        queuePosition(state, account, region, plan.priority()),
-        target.map(CopyPlan.Target::keyReference).filter(key -> !key.equals(KeyReference.DEFAULT)),
-        target.map(plannedTarget -> KeyDisplayNames.nameOf(state, plannedTarget.keyReference())),
-        bases.stream().findFirst().flatMap(baseId -> selector.describe(account, baseId)),
-        transferBytes,
-        estimatedSeconds,
-        secondsToTransfer(estimator, rateLimit, measuredRate, plan.bytes())
-            .map(fullSeconds -> Math.max(fullSeconds, estimatedSeconds.orElse(0L))),
-        freeBytes,
-        Optional.empty(),
-        findProblem(state, dryRun, targetIndex, route, freeBytes),
-        route,
-        waitingReason(state, route));
+    return JobApiPlannedTargetBuilder.builder()
+        .region(region)
+        .bytes(plan.bytes())
+        .queuePlace(queuePosition(state, account, region, plan.priority()))
+        .keyId(
+            target
+                .map(CopyPlan.Target::keyReference)
+                .filter(key -> !key.equals(KeyReference.DEFAULT)))
+        .keyName(
+            target.map(
+                plannedTarget -> KeyDisplayNames.nameOf(state, plannedTarget.keyReference())))
+        .base(bases.stream().findFirst().flatMap(baseId -> selector.describe(account, baseId)))
+        .estimatedTransferBytes(transferBytes)
+        .estimatedSeconds(estimatedSeconds)
+        .estimatedFullSeconds(
+            secondsToTransfer(estimator, rateLimit, measuredRate, plan.bytes())
+                .map(fullSeconds -> Math.max(fullSeconds, estimatedSeconds.orElse(0L))))
+        .storeFreeBytes(freeBytes)
+        .problem(findProblem(state, dryRun, targetIndex, route, freeBytes))
+        .route(route)
+        .waitingReason(waitingReason(state, route))
+        .build();
   }
 
   private Optional<TargetProblem> findProblem(

@@ -106,7 +106,8 @@ class PatchAccessTest extends WithTwoVersions {
   }
 
   @Test
-  void neitherTheOlderVersionAloneNorTheSecretOfAFingerprintExchangeOpensThePatch() throws Exception {
+  void neitherTheOlderVersionAloneNorTheSecretOfAFingerprintExchangeOpensThePatch()
+      throws Exception {
     start(SMALL, TwoVersions::touched);
     byte[] head = head(BlockPortUrlPath.Kind.PATCHES, PAIR);
 

@@ -4,11 +4,11 @@ import static io.sealift.agent.FakeCoordinator.expect;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.agent.store.SegmentStore;
-import io.sealift.model.SealId;
 import io.sealift.model.FailureCode;
 import io.sealift.model.KeyId;
 import io.sealift.model.KeyReference;
 import io.sealift.model.RegionId;
+import io.sealift.model.SealId;
 import io.sealift.model.SnapshotGeometry;
 import io.sealift.model.SnapshotId;
 import io.sealift.protocol.message.ReportMessage.AttemptFailed;

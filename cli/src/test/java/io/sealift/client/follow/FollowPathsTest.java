@@ -39,8 +39,8 @@ class FollowPathsTest {
     "HOME, /home/anna, ?, /home/anna/.cache",
     "HOME, '', /home/entry, /home/entry/.cache"
   })
-  void theCacheDirectoryComesFromTheEnvironmentOrTheUsersHome(String name, String value, String userHome, Path cache)
-      throws CommandFailure {
+  void theCacheDirectoryComesFromTheEnvironmentOrTheUsersHome(
+      String name, String value, String userHome, Path cache) throws CommandFailure {
     assertThat(new FollowPaths(Map.of(name, value), userHome).workDirectory(ENTRY))
         .isEqualTo(cache.resolve("sealift/follow").resolve(ENTRY.id()));
   }

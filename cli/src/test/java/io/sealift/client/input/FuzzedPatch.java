@@ -78,7 +78,10 @@ final class FuzzedPatch {
         .apply(window, new PatchBuffers());
   }
 
-  /** Gives a fingerprint exchange these answers, and makes windows from its prints, which must be well-formed. */
+  /**
+   * Gives a fingerprint exchange these answers, and makes windows from its prints, which must be
+   * well-formed.
+   */
   static List<PatchWindow> accept(byte[] input) throws FailureException, MessageFormatException {
     try (FingerprintExchange exchange = startExchange(reuse(input))) {
       for (byte[] answer : messages(input)) {

@@ -53,6 +53,7 @@ public record NameJson(
    * @param releaseAfterSeconds how long the pilots use a version before their hosts' reports
    *     release it; absent if only a user does
    */
+  @RecordBuilder
   public record Rule(
       boolean allRegions,
       List<RuleRegion> regions,

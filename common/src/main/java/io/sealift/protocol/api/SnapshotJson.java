@@ -6,6 +6,7 @@ import io.sealift.model.KeyReference;
 import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotId;
 import io.sealift.model.digest.DiskDigest;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -20,6 +21,7 @@ import java.util.Optional;
  * @param retentionDays 1 to 65536 days that the owner wants to keep the snapshot
  * @param imageIds the images that use the snapshot
  */
+@RecordBuilder
 public record SnapshotJson(
     SnapshotId snapshotId,
     RegionId region,

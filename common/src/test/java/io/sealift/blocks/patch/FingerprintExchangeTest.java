@@ -40,7 +40,8 @@ class FingerprintExchangeTest {
 
   /** Returns the blocks whose prints the sender gets. */
   private long[] exchanged(MemoryDisk disk) throws Exception {
-    try (FingerprintExchange exchange = MemoryPatch.startExchange(disk, ReuseGranularity.ANY_BYTES)) {
+    try (FingerprintExchange exchange =
+        MemoryPatch.startExchange(disk, ReuseGranularity.ANY_BYTES)) {
       var _ = MemoryPatch.complete(exchange, responder, disk::hashes);
       return exchange.table().orElseThrow().blocks();
     }
@@ -67,7 +68,8 @@ class FingerprintExchangeTest {
     FingerprintResponder none =
         new FingerprintResponder(
             DeltaBase.none(), MemoryPatch.PAGES, ReuseGranularity.ANY_BYTES, StopSignal.NONE);
-    try (FingerprintExchange exchange = MemoryPatch.startExchange(newer, ReuseGranularity.ANY_BYTES)) {
+    try (FingerprintExchange exchange =
+        MemoryPatch.startExchange(newer, ReuseGranularity.ANY_BYTES)) {
       assertThat(MemoryPatch.complete(exchange, none, newer::hashes)).hasSize(1);
       assertThat(exchange.table()).isEmpty();
     }
@@ -98,7 +100,8 @@ class FingerprintExchangeTest {
     MemoryDisk before = new MemoryDisk(size).divided(PAGE, PAGE).put(0, size, 1);
     MemoryDisk after = before.twin().put(0, size / 2, 2);
     List<Character> questions = new ArrayList<>();
-    try (FingerprintExchange exchange = MemoryPatch.startExchange(after, ReuseGranularity.ANY_BYTES);
+    try (FingerprintExchange exchange =
+            MemoryPatch.startExchange(after, ReuseGranularity.ANY_BYTES);
         FingerprintTable expected = MemoryPatch.table(before)) {
       for (var next = exchange.nextRequest(); next.isPresent(); next = exchange.nextRequest()) {
         byte[] answer = MemoryPatch.answers(before, ReuseGranularity.ANY_BYTES).respond(next.get());
@@ -116,7 +119,8 @@ class FingerprintExchangeTest {
 
   @Test
   void anotherConnectionContinuesInTheMiddleOfAnOutline() throws Exception {
-    try (FingerprintExchange exchange = MemoryPatch.startExchange(newer, ReuseGranularity.ANY_BYTES);
+    try (FingerprintExchange exchange =
+            MemoryPatch.startExchange(newer, ReuseGranularity.ANY_BYTES);
         FingerprintTable expected = MemoryPatch.table(older)) {
       FingerprintExchange.NewerHashes failing =
           segment -> {
@@ -164,7 +168,8 @@ class FingerprintExchangeTest {
         "0000000000200000 00000002 00000005 8000 00000000"
       })
   void aMalformedOutlineIsRefused(String outline) throws Exception {
-    try (FingerprintExchange exchange = MemoryPatch.startExchange(newer, ReuseGranularity.ANY_BYTES)) {
+    try (FingerprintExchange exchange =
+        MemoryPatch.startExchange(newer, ReuseGranularity.ANY_BYTES)) {
       assertThatThrownBy(() -> exchange.accept(hex(outline), newer::hashes))
           .isInstanceOf(MessageFormatException.class);
     }
@@ -182,7 +187,8 @@ class FingerprintExchangeTest {
   @Test
   void aReceiverCannotRepeatAnOutlineForEver() throws Exception {
     byte[] again = hex("0000000000200000 00000003");
-    try (FingerprintExchange exchange = MemoryPatch.startExchange(newer, ReuseGranularity.ANY_BYTES)) {
+    try (FingerprintExchange exchange =
+        MemoryPatch.startExchange(newer, ReuseGranularity.ANY_BYTES)) {
       exchange.accept(again, newer::hashes);
 
       assertThatThrownBy(() -> exchange.accept(again, newer::hashes))
@@ -193,7 +199,8 @@ class FingerprintExchangeTest {
   @ParameterizedTest
   @ValueSource(ints = {-1, 1, -PRINTS, PRINTS})
   void fingerprintsOfAnotherLengthAreRefused(int more) throws Exception {
-    try (FingerprintExchange exchange = MemoryPatch.startExchange(newer, ReuseGranularity.ANY_BYTES)) {
+    try (FingerprintExchange exchange =
+        MemoryPatch.startExchange(newer, ReuseGranularity.ANY_BYTES)) {
       exchange.accept(responder.respond(exchange.nextRequest().orElseThrow()), newer::hashes);
       byte[] prints = responder.respond(exchange.nextRequest().orElseThrow());
 
@@ -207,7 +214,8 @@ class FingerprintExchangeTest {
   /** The receiver claims 32 TiB, and names 22 GiB of data. */
   @Test
   void aHugeOlderVersionGetsNoMoreRoomThanSixteenTimesTheNewerDisk() throws Exception {
-    try (FingerprintExchange exchange = MemoryPatch.startExchange(newer, ReuseGranularity.ANY_BYTES)) {
+    try (FingerprintExchange exchange =
+        MemoryPatch.startExchange(newer, ReuseGranularity.ANY_BYTES)) {
       for (int first = 0; first < 90_000; first += 900) {
         ByteBuffer outline =
             ByteBuffer.allocate(12 + 900 * 70).putLong(SnapshotGeometry.MAX_SIZE_BYTES);
@@ -279,7 +287,8 @@ class FingerprintExchangeTest {
   void anOutlineThatRepeatsASegmentIsRefusedBeforeAnyHashIsRead() throws Exception {
     byte[] outline = hex("0000000000200000 00000000" + " 00000001 8000 00000000".repeat(2));
     List<Integer> read = new ArrayList<>();
-    try (FingerprintExchange exchange = MemoryPatch.startExchange(newer, ReuseGranularity.ANY_BYTES)) {
+    try (FingerprintExchange exchange =
+        MemoryPatch.startExchange(newer, ReuseGranularity.ANY_BYTES)) {
       assertThatThrownBy(() ->
               exchange.accept(
                   outline,

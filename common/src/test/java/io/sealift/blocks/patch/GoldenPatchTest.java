@@ -56,7 +56,8 @@ class GoldenPatchTest {
   void aFingerprintExchangeHasItsGoldenQuestionsAndAnswers() throws Exception {
     MemoryDisk newer = newer();
     FingerprintResponder responder = MemoryPatch.answers(older, ReuseGranularity.ANY_BYTES);
-    try (FingerprintExchange exchange = MemoryPatch.startExchange(newer, ReuseGranularity.ANY_BYTES)) {
+    try (FingerprintExchange exchange =
+        MemoryPatch.startExchange(newer, ReuseGranularity.ANY_BYTES)) {
       for (String name : List.of("outline", "prints")) {
         assertThat(exchange.nextRequest().orElseThrow()).isEqualTo(golden(name + ".question"));
         assertThat(responder.respond(golden(name + ".question")))

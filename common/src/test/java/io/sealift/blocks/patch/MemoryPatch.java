@@ -114,8 +114,8 @@ public record MemoryPatch(MemoryDisk newer, ReuseGranularity reuse, List<PatchWi
   }
 
   /**
-   * Applies the windows, which must give the newer disk's blocks. Returns the bytes that would cross
-   * a link: the windows, and the changed blocks that are in none of them.
+   * Applies the windows, which must give the newer disk's blocks. Returns the bytes that would
+   * cross a link: the windows, and the changed blocks that are in none of them.
    */
   long cost(MemoryDisk older) throws FailureException, MessageFormatException {
     PatchApplier applier = new PatchApplier(older.asOlder(), reuse, StopSignal.NONE);

@@ -23,7 +23,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Windows of a hostile sender. Each limit has a window that just keeps it, and one that does not. */
+/**
+ * Windows of a hostile sender. Each limit has a window that just keeps it, and one that does not.
+ */
 class PatchApplierTest {
   private static final int MIB = 1 << 20;
   private static final SnapshotGeometry LARGE = new SnapshotGeometry(16 * MIB, BLOCK, 16 * MIB);

@@ -154,7 +154,9 @@ class SegmentReceiverTest {
 
     assertThat(
             missingAfter(
-                MemoryPatch.of(believed, newer, MemoryPatch.Knowledge.FINGERPRINTS).windows().get(0)))
+                MemoryPatch.of(believed, newer, MemoryPatch.Knowledge.FINGERPRINTS)
+                    .windows()
+                    .get(0)))
         .containsExactly(0);
   }
 
@@ -180,7 +182,8 @@ class SegmentReceiverTest {
   @Test
   void aWindowDoesNotWriteABlockAgain() throws Exception {
     newer.put(0, PAGE, 2).put(5 * BLOCK, PAGE, 3);
-    PatchWindow window = MemoryPatch.of(older, newer, MemoryPatch.Knowledge.FINGERPRINTS).windows().get(0);
+    PatchWindow window =
+        MemoryPatch.of(older, newer, MemoryPatch.Knowledge.FINGERPRINTS).windows().get(0);
     older.put(0, PAGE, 2);
 
     assertThat(missingAfter(window)).isEmpty();
@@ -217,7 +220,8 @@ class SegmentReceiverTest {
   void pagesThatChangeAfterTheyWereIndexedAreReceived() throws Exception {
     older.put(SEGMENT, 2 * BLOCK, 2);
     newer.put(0, 2 * BLOCK, 2);
-    PatchWindow window = MemoryPatch.of(older, newer, MemoryPatch.Knowledge.FINGERPRINTS).windows().get(0);
+    PatchWindow window =
+        MemoryPatch.of(older, newer, MemoryPatch.Knowledge.FINGERPRINTS).windows().get(0);
     assertThat(missingAfter(window)).isEmpty();
 
     older.put(SEGMENT + BLOCK + PAGE, PAGE, 3);

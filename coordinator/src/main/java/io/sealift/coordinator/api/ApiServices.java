@@ -21,8 +21,10 @@ import io.sealift.coordinator.tunnel.ClusterTunnels;
 import io.sealift.model.IdSource;
 import io.sealift.protocol.ticket.TicketSigner;
 import io.sealift.runtime.schedule.RoleRuntime;
+import io.soabase.recordbuilder.core.RecordBuilder;
 
 /** The services that the API uses. */
+@RecordBuilder
 public record ApiServices(
     String coordinatorId,
     CoordinatorDataDirectory dataDirectory,

@@ -20,6 +20,7 @@ import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.RosStack;
 import io.sealift.coordinator.state.RosStack.Rollback;
+import io.sealift.coordinator.state.RosStackBuilder;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.model.AccountId;
 import io.sealift.model.CopyJobId;
@@ -54,22 +55,23 @@ record RosStackDecider(DecisionContext context) implements Decider {
     CopyPlan plan = plan(account, request);
     CopyJobId jobId = jobs().copy(account, plan, request).jobId();
     RosStack stack =
-        new RosStack(
-            RosStackValidator.idOf(jobId),
-            account,
-            plan.sourceRegion(),
-            request.name(),
-            jobId,
-            request.tags(),
-            request.resourceGroup(),
-            request.timeoutMinutes(),
-            request.onFailure() == OnFailure.ROLL_BACK
-                ? Optional.of(Rollback.ON_FAILURE)
-                : Optional.empty(),
-            now(),
-            request.parameters(),
-            Optional.empty(),
-            request.template());
+        RosStackBuilder.builder()
+            .stackId(RosStackValidator.idOf(jobId))
+            .account(account)
+            .region(plan.sourceRegion())
+            .name(request.name())
+            .jobId(jobId)
+            .tags(request.tags())
+            .resourceGroup(request.resourceGroup())
+            .timeoutMinutes(request.timeoutMinutes())
+            .rollback(
+                request.onFailure() == OnFailure.ROLL_BACK
+                    ? Optional.of(Rollback.ON_FAILURE)
+                    : Optional.empty())
+            .createdAt(now())
+            .parameters(request.parameters())
+            .template(request.template())
+            .build();
     changes().put(stack);
     return stack.stackId();
   }

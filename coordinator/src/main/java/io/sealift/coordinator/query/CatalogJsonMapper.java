@@ -22,10 +22,13 @@ import io.sealift.model.KeyId;
 import io.sealift.model.KeyReference;
 import io.sealift.protocol.api.ImageJson.ImageHold;
 import io.sealift.protocol.api.KeyJson;
+import io.sealift.protocol.api.KeyJsonBuilder;
 import io.sealift.protocol.api.OperationJson;
+import io.sealift.protocol.api.OperationJsonBuilder;
 import io.sealift.protocol.api.ShareJson;
 import io.sealift.protocol.api.SignatureJson;
 import io.sealift.protocol.api.SnapshotJson;
+import io.sealift.protocol.api.SnapshotJsonBuilder;
 import io.sealift.protocol.message.KeyDescription;
 import io.sealift.protocol.message.KeyRotation;
 import io.sealift.protocol.publisher.PublisherKey;
@@ -50,46 +53,48 @@ public final class CatalogJsonMapper {
                 : KeyReference.DEFAULT;
     List<String> aliases =
         state.references().aliasesOf(key.keyId()).stream().map(KeyAlias::name).toList();
-    return new KeyJson(
-        key.keyId(),
-        KeyDisplayNames.nameOf(state, reference),
-        key.region(),
-        key.state(),
-        key.version(),
-        regionKey.missingVersions().isEmpty()
-            ? Optional.empty()
-            : Optional.of(regionKey.missingVersions()),
-        aliases,
-        key.description(),
-        key.createdAt(),
-        key.deletionAt(),
-        key.rotation().flatMap(KeyRotation::intervalSeconds),
-        key.rotation().flatMap(KeyRotation::nextAt),
-        key.owner(),
-        Optional.empty());
+    return KeyJsonBuilder.builder()
+        .keyId(key.keyId())
+        .name(KeyDisplayNames.nameOf(state, reference))
+        .region(key.region())
+        .state(key.state())
+        .version(key.version())
+        .missingVersions(
+            regionKey.missingVersions().isEmpty()
+                ? Optional.empty()
+                : Optional.of(regionKey.missingVersions()))
+        .aliases(aliases)
+        .description(key.description())
+        .createdAt(key.createdAt())
+        .deletionAt(key.deletionAt())
+        .rotationSeconds(key.rotation().flatMap(KeyRotation::intervalSeconds))
+        .nextRotationAt(key.rotation().flatMap(KeyRotation::nextAt))
+        .owner(key.owner())
+        .build();
   }
 
   static SnapshotJson snapshot(ClusterState state, Snapshot snapshot, long storedBytes) {
     SnapshotAttributes attributes = SnapshotAttributes.of(state, snapshot.snapshotId());
     boolean encrypted = !snapshot.keyReference().equals(KeyReference.DEFAULT);
-    return new SnapshotJson(
-        snapshot.snapshotId(),
-        snapshot.region(),
-        snapshot.name(),
-        status(state, snapshot),
-        UnusableReason.of(state, snapshot).map(UnusableReason::reason),
-        snapshot.geometry().sizeBytes(),
-        storedBytes,
-        snapshot.digest(),
-        KeyDisplayNames.nameOf(state, snapshot.keyReference()),
-        encrypted ? Optional.of(snapshot.keyReference()) : Optional.empty(),
-        snapshot.source().map(source -> source.region()),
-        snapshot.source().map(source -> source.snapshotId()),
-        attributes.description(),
-        attributes.retentionDays(),
-        List.copyOf(state.images().usingSnapshot(snapshot.snapshotId())),
-        snapshot.jobId(),
-        snapshot.createdAt());
+    return SnapshotJsonBuilder.builder()
+        .snapshotId(snapshot.snapshotId())
+        .region(snapshot.region())
+        .name(snapshot.name())
+        .status(status(state, snapshot))
+        .statusReason(UnusableReason.of(state, snapshot).map(UnusableReason::reason))
+        .sizeBytes(snapshot.geometry().sizeBytes())
+        .storedBytes(storedBytes)
+        .digest(snapshot.digest())
+        .keyName(KeyDisplayNames.nameOf(state, snapshot.keyReference()))
+        .keyId(encrypted ? Optional.of(snapshot.keyReference()) : Optional.empty())
+        .sourceRegion(snapshot.source().map(source -> source.region()))
+        .sourceSnapshotId(snapshot.source().map(source -> source.snapshotId()))
+        .description(attributes.description())
+        .retentionDays(attributes.retentionDays())
+        .imageIds(List.copyOf(state.images().usingSnapshot(snapshot.snapshotId())))
+        .jobId(snapshot.jobId())
+        .createdAt(snapshot.createdAt())
+        .build();
   }
 
   private static SnapshotJson.Status status(ClusterState state, Snapshot snapshot) {
@@ -152,26 +157,32 @@ public final class CatalogJsonMapper {
       }
       default -> kind = OperationJson.Kind.VERIFICATION;
     }
-    return new OperationJson(
-        operation.operationId(),
-        operation.account(),
-        kind,
-        operation.state(),
-        operation.region(),
-        operation.createdAt(),
-        OperationValidator.whyNotCancellable(state, operation).isEmpty(),
-        keyId.isPresent()
-            ? keyId.map(id -> KeyDisplayNames.nameOf(state, KeyReference.of(id)))
-            : imageId.flatMap(state::image).map(image -> image.version().toString()),
-        keyId,
-        imageId,
-        state.openWork().tasksOf(new TargetId(operation.operationId(), operation.region())).stream()
-            .flatMap(task -> task.outage().stream())
-            .map(AgentTask.Outage::reason)
-            .findFirst(),
-        operation.failure(),
-        operation.result(),
-        lines);
+    return OperationJsonBuilder.builder()
+        .operationId(operation.operationId())
+        .account(operation.account())
+        .kind(kind)
+        .state(operation.state())
+        .region(operation.region())
+        .createdAt(operation.createdAt())
+        .cancellable(OperationValidator.whyNotCancellable(state, operation).isEmpty())
+        .subject(
+            keyId.isPresent()
+                ? keyId.map(id -> KeyDisplayNames.nameOf(state, KeyReference.of(id)))
+                : imageId.flatMap(state::image).map(image -> image.version().toString()))
+        .keyId(keyId)
+        .imageId(imageId)
+        .waitingReason(
+            state
+                .openWork()
+                .tasksOf(new TargetId(operation.operationId(), operation.region()))
+                .stream()
+                .flatMap(task -> task.outage().stream())
+                .map(AgentTask.Outage::reason)
+                .findFirst())
+        .failure(operation.failure())
+        .result(operation.result())
+        .lines(lines)
+        .build();
   }
 
   /**

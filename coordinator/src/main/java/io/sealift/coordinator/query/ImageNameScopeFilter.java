@@ -8,6 +8,7 @@ import io.sealift.protocol.api.KeyPermission;
 import io.sealift.protocol.api.NameJson;
 import io.sealift.protocol.api.VersionJson;
 import io.sealift.protocol.api.VersionJson.VersionCopy;
+import io.sealift.protocol.api.VersionJsonVersionCopyBuilder;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -81,23 +82,21 @@ public record ImageNameScopeFilter(AccessScope scope) {
             .toList());
   }
 
-  // Hides the ids, key and remedy of a copy outside the scope. Uses the full constructor, so that a
-  // new field breaks the build here instead of leaking to scoped access keys.
+  // Hides the ids, key and remedy of a copy outside the scope. Starts from an empty builder, so
+  // that a
+  // new field does not leak to scoped access keys.
   private VersionCopy restrict(VersionCopy json) {
     return scope.covers(json.region())
         ? json
-        : new VersionCopy(
-            json.region(),
-            json.state(),
-            Optional.empty(),
-            Optional.empty(),
-            json.progress(),
-            Optional.empty(),
-            json.reason(),
-            Optional.empty(),
-            json.paused(),
-            json.bytesTotal(),
-            json.bytesTransferred(),
-            json.storedBytes());
+        : VersionJsonVersionCopyBuilder.builder()
+            .region(json.region())
+            .state(json.state())
+            .progress(json.progress())
+            .reason(json.reason())
+            .paused(json.paused())
+            .bytesTotal(json.bytesTotal())
+            .bytesTransferred(json.bytesTransferred())
+            .storedBytes(json.storedBytes())
+            .build();
   }
 }

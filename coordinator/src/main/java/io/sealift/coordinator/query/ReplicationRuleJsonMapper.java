@@ -12,6 +12,7 @@ import io.sealift.coordinator.state.cluster.ImageVersions;
 import io.sealift.model.KeyReference;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.api.NameJson;
+import io.sealift.protocol.api.NameJsonRuleBuilder;
 import io.sealift.protocol.api.VersionJson;
 import io.sealift.protocol.message.TransferMode;
 import java.time.Instant;
@@ -49,21 +50,22 @@ final class ReplicationRuleJsonMapper {
         rule.trust().stream()
             .map(key -> new NameJson.TrustedKey(key.fingerprint(), key.key(), key.name()))
             .toList();
-    return new NameJson.Rule(
-        rule.allRegions(),
-        regions,
-        rule.keep(),
-        keepIn,
-        rule.maxWaitSeconds(),
-        rule.graceSeconds(),
-        rule.manual(),
-        rule.transfer().map(TransferMode::lowerCaseName),
-        UnconfirmedImageName.isHeld(state, versions.id()),
-        trustedKeys.isEmpty() ? Optional.empty() : Optional.of(trustedKeys),
-        rule.excluded().isEmpty() ? Optional.empty() : Optional.of(rule.excluded()),
-        VersionGrowth.of(versions, rule).map(VersionGrowth::cost),
-        rule.pilots().map(ReplicationRule.Pilots::regions),
-        rule.releaseAfterSeconds());
+    return NameJsonRuleBuilder.builder()
+        .allRegions(rule.allRegions())
+        .regions(regions)
+        .keep(rule.keep())
+        .keepIn(keepIn)
+        .maxWaitSeconds(rule.maxWaitSeconds())
+        .graceSeconds(rule.graceSeconds())
+        .manual(rule.manual())
+        .transfer(rule.transfer().map(TransferMode::lowerCaseName))
+        .held(UnconfirmedImageName.isHeld(state, versions.id()))
+        .trust(trustedKeys.isEmpty() ? Optional.empty() : Optional.of(trustedKeys))
+        .excluded(rule.excluded().isEmpty() ? Optional.empty() : Optional.of(rule.excluded()))
+        .versionCost(VersionGrowth.of(versions, rule).map(VersionGrowth::cost))
+        .pilots(rule.pilots().map(ReplicationRule.Pilots::regions))
+        .releaseAfterSeconds(rule.releaseAfterSeconds())
+        .build();
   }
 
   /** Describes the version's wait for an approval; empty if it does not wait for one. */

@@ -50,19 +50,17 @@ public record ReplicationRule(
 
   /** The default values for the fields that the request for a new rule omits. */
   public static final ReplicationRule DEFAULTS =
-      new ReplicationRule(
-          false,
-          List.of(),
-          List.of(),
-          Optional.empty(),
-          Map.of(),
-          Optional.of(NameJson.Rule.DEFAULT_WAIT_SECONDS),
-          Duration.ofDays(1).toSeconds(),
-          false,
-          Optional.empty(),
-          List.of(),
-          List.of(),
-          Optional.empty());
+      ReplicationRuleBuilder.builder()
+          .allRegions(false)
+          .targets(List.of())
+          .optional(List.of())
+          .keepIn(Map.of())
+          .maxWaitSeconds(Optional.of(NameJson.Rule.DEFAULT_WAIT_SECONDS))
+          .graceSeconds(Duration.ofDays(1).toSeconds())
+          .manual(false)
+          .trust(List.of())
+          .excluded(List.of())
+          .build();
 
   public ReplicationRule {
     targets = List.copyOf(targets);

@@ -213,33 +213,41 @@ public final class RegionAgentConfig {
     boolean forwardsKafka = HeadOfficeConfig.forwardsKafka(values, values.get(BOOTSTRAP_SERVERS));
     RegionAgentSettings.Limits defaults = RegionAgentSettings.Limits.DEFAULT;
     int slots = values.get(SLOTS) == 0 ? defaults.slots() : values.get(SLOTS);
-    return new RegionAgentSettings(
-        values.get(ID),
-        values.get(REGION),
-        new KafkaSettings(
-                values.get(BOOTSTRAP_SERVERS),
-                values.passThrough(),
-                headOffice.filter(client -> forwardsKafka))
-            .withTopics(values.get(Topics.PREFIX)),
-        values.get(STORE_DIRECTORY),
-        BucketConfig.of(values),
-        KeyRingConfig.of(values.get(KEY_RING_DIRECTORY), values),
-        values.get(BIND_HOST),
-        values.find(ADVERTISED_HOST).orElse(values.get(BIND_HOST)),
-        new RegionAgentSettings.Ports(
-            values.get(BLOCK_PORT),
-            values.get(CONTROL_PORT),
-            values.get(MANAGEMENT_PORT),
-            values.find(ADVERTISED_BLOCK_PORT),
-            values.find(ADVERTISED_CONTROL_PORT)),
-        defaults
-            .withSlots(slots)
-            .withStoreReserve(
-                values.find(STORE_RESERVE).map(ByteSize::bytes).orElse(defaults.storeReserve())),
-        new RegionAgentSettings.Management(
-            values.get(MANAGEMENT_BIND_HOST), MANAGEMENT_TLS.read(values)),
-        AuditSettings.of(values),
-        headOffice,
-        headOffice.isPresent() && !forwardsKafka);
+    return RegionAgentSettingsBuilder.builder()
+        .agentId(values.get(ID))
+        .region(values.get(REGION))
+        .kafka(
+            new KafkaSettings(
+                    values.get(BOOTSTRAP_SERVERS),
+                    values.passThrough(),
+                    headOffice.filter(client -> forwardsKafka))
+                .withTopics(values.get(Topics.PREFIX)))
+        .storeDirectory(values.get(STORE_DIRECTORY))
+        .bucket(BucketConfig.of(values))
+        .keys(KeyRingConfig.of(values.get(KEY_RING_DIRECTORY), values))
+        .bindHost(values.get(BIND_HOST))
+        .advertisedHost(values.find(ADVERTISED_HOST).orElse(values.get(BIND_HOST)))
+        .ports(
+            new RegionAgentSettings.Ports(
+                values.get(BLOCK_PORT),
+                values.get(CONTROL_PORT),
+                values.get(MANAGEMENT_PORT),
+                values.find(ADVERTISED_BLOCK_PORT),
+                values.find(ADVERTISED_CONTROL_PORT)))
+        .limits(
+            defaults
+                .withSlots(slots)
+                .withStoreReserve(
+                    values
+                        .find(STORE_RESERVE)
+                        .map(ByteSize::bytes)
+                        .orElse(defaults.storeReserve())))
+        .management(
+            new RegionAgentSettings.Management(
+                values.get(MANAGEMENT_BIND_HOST), MANAGEMENT_TLS.read(values)))
+        .audit(AuditSettings.of(values))
+        .headOffice(headOffice)
+        .atHeadOffice(headOffice.isPresent() && !forwardsKafka)
+        .build();
   }
 }

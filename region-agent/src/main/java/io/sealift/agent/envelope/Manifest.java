@@ -2,8 +2,8 @@ package io.sealift.agent.envelope;
 
 import io.sealift.blocks.disk.BlockSet;
 import io.sealift.blocks.disk.DiskHashes;
-import io.sealift.model.SealId;
 import io.sealift.model.RegionId;
+import io.sealift.model.SealId;
 import io.sealift.model.SnapshotGeometry;
 import io.sealift.model.SnapshotId;
 import io.sealift.model.SortedLists;

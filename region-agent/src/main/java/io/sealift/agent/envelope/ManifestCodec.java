@@ -1,9 +1,9 @@
 package io.sealift.agent.envelope;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import io.sealift.model.SealId;
 import io.sealift.model.Hex;
 import io.sealift.model.RegionId;
+import io.sealift.model.SealId;
 import io.sealift.model.SnapshotGeometry;
 import io.sealift.model.SnapshotId;
 import io.sealift.model.release.NewerReleaseException;

@@ -14,8 +14,7 @@ import java.util.BitSet;
 import java.util.List;
 
 /**
- * The table of a segment's patch: the hashes of its blocks, and where its windows are in
- * the file.
+ * The table of a segment's patch: the hashes of its blocks, and where its windows are in the file.
  *
  * <pre>
  * file  = salt (32) ‖ sealed table ‖ sealed units, in the order of their blocks

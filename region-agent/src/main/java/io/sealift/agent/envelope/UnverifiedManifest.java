@@ -1,7 +1,7 @@
 package io.sealift.agent.envelope;
 
-import io.sealift.model.SealId;
 import io.sealift.model.RegionId;
+import io.sealift.model.SealId;
 import io.sealift.model.SnapshotGeometry;
 import io.sealift.model.SnapshotId;
 import io.sealift.protocol.message.WrappedKey;

@@ -2,8 +2,8 @@ package io.sealift.agent.kms;
 
 import io.sealift.agent.envelope.Manifest;
 import io.sealift.model.AccountId;
-import io.sealift.model.SealId;
 import io.sealift.model.RegionId;
+import io.sealift.model.SealId;
 import io.sealift.model.SnapshotId;
 import io.sealift.model.StoreId;
 import java.nio.charset.StandardCharsets;

@@ -173,10 +173,7 @@ final class PatchWindowFetcher implements ParallelSegmentFetcher.FetchStrategy {
         }
         throw e;
       }
-      LOGGER
-          .atInfo()
-          .addKeyValue("reason", e.getMessage())
-          .log("a patch window is not usable");
+      LOGGER.atInfo().addKeyValue("reason", e.getMessage()).log("a patch window is not usable");
       return Optional.empty();
     }
   }

@@ -274,7 +274,10 @@ public final class TransferCache {
         sweep(files, Set.copyOf(store.snapshots()), now);
       }
     } catch (StoreException e) {
-      LOGGER.atInfo().addKeyValue("reason", e.getMessage()).log("the transfer cache is not swept now");
+      LOGGER
+          .atInfo()
+          .addKeyValue("reason", e.getMessage())
+          .log("the transfer cache is not swept now");
     }
   }
 

@@ -1,7 +1,6 @@
 package io.sealift.agent.transfer;
 
 import io.sealift.model.SnapshotId;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;

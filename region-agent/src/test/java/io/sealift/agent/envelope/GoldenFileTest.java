@@ -10,9 +10,9 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.agent.TestDisk;
 import io.sealift.agent.envelope.SealedSegments.SealedFile;
 import io.sealift.model.AttemptId;
-import io.sealift.model.SealId;
 import io.sealift.model.KeyId;
 import io.sealift.model.RegionId;
+import io.sealift.model.SealId;
 import io.sealift.model.SnapshotGeometry;
 import io.sealift.model.SnapshotId;
 import io.sealift.protocol.message.SerializedCatalogEntry;
@@ -43,8 +43,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  */
 class GoldenFileTest {
   private static final SealContext GOLDEN =
-      new SealContext(
-          new SealId("c-golden"), new SnapshotGeometry(2 * 4096 + 100, 4096, 3 * 4096));
+      new SealContext(new SealId("c-golden"), new SnapshotGeometry(2 * 4096 + 100, 4096, 3 * 4096));
 
   /** Not compressed by the test, because releases of zstd give different frames. */
   private static final byte[] FRAME = HexFormat.of().parseHex("28b52ffd60000f03800061");

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.agent.envelope.DataKey;
 import io.sealift.model.AgentId;
-import io.sealift.model.SealId;
 import io.sealift.model.FailureException;
+import io.sealift.model.SealId;
 import io.sealift.protocol.message.TextSanitizer;
 import io.sealift.runtime.json.StrictJson;
 import java.util.Optional;

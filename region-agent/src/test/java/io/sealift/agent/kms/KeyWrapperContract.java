@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sealift.agent.envelope.DataKey;
 import io.sealift.model.AccountId;
-import io.sealift.model.SealId;
 import io.sealift.model.FailureCode;
 import io.sealift.model.KeyId;
 import io.sealift.model.KeyReference;
 import io.sealift.model.RegionId;
+import io.sealift.model.SealId;
 import io.sealift.model.SnapshotId;
 import io.sealift.protocol.message.WrappedKey;
 import java.util.Base64;
@@ -77,8 +77,7 @@ public abstract class KeyWrapperContract {
   @Test
   void anotherRegionsContextIsNotWrapped() {
     EncryptionContext foreign =
-        new EncryptionContext(
-            new RegionId("region-b"), new SnapshotId("s-1"), new SealId("c-1"));
+        new EncryptionContext(new RegionId("region-b"), new SnapshotId("s-1"), new SealId("c-1"));
 
     assertRefused(
         FailureCode.KEY_NOT_FOUND,

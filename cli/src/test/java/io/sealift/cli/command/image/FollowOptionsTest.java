@@ -29,7 +29,8 @@ final class FollowOptionsTest {
   }
 
   @Test
-  void aRelativeTrustFileIsResolvedAgainstTheWorkingDirectory(@TempDir Path directory) throws Exception {
+  void aRelativeTrustFileIsResolvedAgainstTheWorkingDirectory(@TempDir Path directory)
+      throws Exception {
     Path keys = Files.createFile(directory.resolve("key.pub"));
 
     ImageFollowConfig config =

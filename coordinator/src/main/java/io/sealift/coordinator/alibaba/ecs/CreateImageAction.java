@@ -8,6 +8,7 @@ import io.sealift.coordinator.alibaba.rpc.RpcParameters;
 import io.sealift.coordinator.command.CatalogCommand.CreateImage;
 import io.sealift.coordinator.command.CatalogCommand.CreateImageRequest;
 import io.sealift.coordinator.state.ExtendedImageAttributes.Traits;
+import io.sealift.coordinator.state.ExtendedImageAttributesTraitsBuilder;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -164,38 +165,41 @@ record CreateImageAction(EcsActionContext context) {
   }
 
   private static Traits traits(RpcParameters parameters) {
-    return new Traits(
-        parameters.text("ImageFamily"),
-        parameters.text("Platform"),
-        Traits.osTypeOf(parameters.text("Platform")),
-        parameters.oneOf(
-            "Architecture",
-            new RpcException(
-                400, "InvalidArchitecture.Malformed", "The specified Architecture is not valid."),
-            Traits.ARCHITECTURES.toArray(String[]::new)),
-        parameters
-            .oneOf(
-                "BootMode",
+    return ExtendedImageAttributesTraitsBuilder.builder()
+        .family(parameters.text("ImageFamily"))
+        .platform(parameters.text("Platform"))
+        .osType(Traits.osTypeOf(parameters.text("Platform")))
+        .architecture(
+            parameters.oneOf(
+                "Architecture",
                 new RpcException(
-                    400, "InvalidBootMode.NotSupport", "The specified BootMode is not valid."),
-                "BIOS",
-                "UEFI",
-                "UEFI-Preferred")
-            .or(() -> Traits.defaultBootMode(parameters.text("Architecture"))),
-        Optional.empty(),
-        Optional.empty(),
-        parameters.oneOf(
-            "Features.ImdsSupport",
-            new RpcException(
-                400,
-                "InvalidParameter.FeaturesImdsSupport",
-                "The specified Features.ImdsSupport is not valid."),
-            "v1",
-            "v2"),
-        parameters.text("ImageVersion"),
-        parameters.oneOf(
-            SECURE_BOOT, RpcException.invalid(SECURE_BOOT), "supported", "unsupported"),
-        Optional.empty(),
-        Optional.empty());
+                    400,
+                    "InvalidArchitecture.Malformed",
+                    "The specified Architecture is not valid."),
+                Traits.ARCHITECTURES.toArray(String[]::new)))
+        .bootMode(
+            parameters
+                .oneOf(
+                    "BootMode",
+                    new RpcException(
+                        400, "InvalidBootMode.NotSupport", "The specified BootMode is not valid."),
+                    "BIOS",
+                    "UEFI",
+                    "UEFI-Preferred")
+                .or(() -> Traits.defaultBootMode(parameters.text("Architecture"))))
+        .imdsSupport(
+            parameters.oneOf(
+                "Features.ImdsSupport",
+                new RpcException(
+                    400,
+                    "InvalidParameter.FeaturesImdsSupport",
+                    "The specified Features.ImdsSupport is not valid."),
+                "v1",
+                "v2"))
+        .version(parameters.text("ImageVersion"))
+        .secureBoot(
+            parameters.oneOf(
+                SECURE_BOOT, RpcException.invalid(SECURE_BOOT), "supported", "unsupported"))
+        .build();
   }
 }

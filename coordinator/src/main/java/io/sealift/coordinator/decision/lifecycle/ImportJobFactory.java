@@ -2,7 +2,6 @@ package io.sealift.coordinator.decision.lifecycle;
 
 import io.sealift.coordinator.command.Command;
 import io.sealift.coordinator.decision.batch.DecisionContext;
-import io.sealift.coordinator.policy.copy.CopyRequestValidator;
 import io.sealift.coordinator.policy.copy.DeltaBaseSelector;
 import io.sealift.coordinator.policy.imports.ImportPlan;
 import io.sealift.coordinator.policy.imports.SeedImport;
@@ -21,7 +20,6 @@ import io.sealift.model.SnapshotId;
 import io.sealift.protocol.api.ImageStatus;
 import io.sealift.protocol.api.ImportRequest;
 import io.sealift.protocol.api.JobKind;
-import io.sealift.protocol.api.JobState;
 import io.sealift.protocol.api.RefusedException;
 import java.util.ArrayList;
 import java.util.List;
@@ -103,23 +101,15 @@ record ImportJobFactory(DecisionContext context) implements Decider {
   }
 
   private CopyJob newJob(AccountId account, ImportPlan plan, Optional<String> scopedKey) {
-    return new CopyJob(
-        newJobId(),
-        account,
-        JobKind.IMPORT,
-        JobState.RUNNING,
-        plan.token(),
-        Optional.empty(),
-        Optional.empty(),
-        List.of(),
-        List.of(plan.region()),
-        CopyRequestValidator.DEFAULT_PRIORITY,
-        Optional.empty(),
-        now(),
-        Optional.empty(),
-        changes().cause(),
-        plan.version(),
-        scopedKey);
+    return new JobFactory(context)
+        .newJob(newJobId(), account)
+        .kind(JobKind.IMPORT)
+        .requestToken(plan.token())
+        .sourceSnapshots(List.of())
+        .targets(List.of(plan.region()))
+        .imageVersion(plan.version())
+        .accessKeyId(scopedKey)
+        .build();
   }
 
   /**

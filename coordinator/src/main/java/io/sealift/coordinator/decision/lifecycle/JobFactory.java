@@ -8,6 +8,7 @@ import io.sealift.coordinator.policy.copy.CopyRequestValidator;
 import io.sealift.coordinator.policy.routing.HubRouting;
 import io.sealift.coordinator.state.AcceptedRequest;
 import io.sealift.coordinator.state.CopyJob;
+import io.sealift.coordinator.state.CopyJobBuilder;
 import io.sealift.coordinator.state.ExtendedImageAttributes;
 import io.sealift.coordinator.state.ExtendedImageAttributes.Traits;
 import io.sealift.coordinator.state.Hold;
@@ -15,6 +16,7 @@ import io.sealift.coordinator.state.Image;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.SnapshotAttributes;
 import io.sealift.coordinator.state.TargetCopy;
+import io.sealift.coordinator.state.TargetCopyBuilder;
 import io.sealift.coordinator.state.TargetState;
 import io.sealift.coordinator.state.VersionId;
 import io.sealift.model.AccountId;
@@ -52,23 +54,19 @@ public record JobFactory(DecisionContext context) implements Decider {
   public CopyJob copy(
       AccountId account, CopyPlan plan, Object request, Optional<String> accessKeyId) {
     CopyJob job =
-        new CopyJob(
-            newJobId(),
-            account,
-            plan.sourceImage().isPresent() ? JobKind.COPY : JobKind.SNAPSHOT_COPY,
-            JobState.RUNNING,
-            plan.token(),
-            Optional.of(plan.sourceRegion()),
-            plan.sourceImage().map(Image::imageId),
-            plan.sourceSnapshots().stream().map(Snapshot::snapshotId).toList(),
-            plan.targets().stream().map(CopyPlan.Target::region).toList(),
-            plan.priority(),
-            plan.maxBytesPerSecond(),
-            now(),
-            Optional.empty(),
-            changes().cause(),
-            plan.targets().stream().flatMap(target -> target.version().stream()).findFirst(),
-            accessKeyId);
+        newJob(newJobId(), account)
+            .kind(plan.sourceImage().isPresent() ? JobKind.COPY : JobKind.SNAPSHOT_COPY)
+            .requestToken(plan.token())
+            .sourceRegion(Optional.of(plan.sourceRegion()))
+            .sourceImage(plan.sourceImage().map(Image::imageId))
+            .sourceSnapshots(plan.sourceSnapshots().stream().map(Snapshot::snapshotId).toList())
+            .targets(plan.targets().stream().map(CopyPlan.Target::region).toList())
+            .priority(plan.priority())
+            .maxBytesPerSecond(plan.maxBytesPerSecond())
+            .imageVersion(
+                plan.targets().stream().flatMap(target -> target.version().stream()).findFirst())
+            .accessKeyId(accessKeyId)
+            .build();
     accept(job, request, plan.sourceImage().flatMap(image -> image.digest(state())));
     for (CopyPlan.Target target : plan.targets()) {
       if (target.isPresent()) {
@@ -85,27 +83,40 @@ public record JobFactory(DecisionContext context) implements Decider {
     return job;
   }
 
+  CopyJobBuilder newJob(CopyJobId id, AccountId account) {
+    return CopyJobBuilder.builder()
+        .jobId(id)
+        .account(account)
+        .state(JobState.RUNNING)
+        .priority(CopyRequestValidator.DEFAULT_PRIORITY)
+        .createdAt(now())
+        .trace(changes().cause());
+  }
+
+  private TargetCopyBuilder newTarget(CopyJob job, RegionId region, TransferMode transfer) {
+    return TargetCopyBuilder.builder()
+        .jobId(job.jobId())
+        .region(region)
+        .account(job.account())
+        .imported(job.kind() == JobKind.IMPORT)
+        .round(1)
+        .createdAt(now())
+        .transfer(transfer);
+  }
+
   /**
    * Adds a target that is available immediately, because the target region already has the image.
    */
   private void addPresentTarget(CopyJob job, CopyPlan plan, CopyPlan.Target plannedTarget) {
     Image image = plannedTarget.existing().orElseThrow();
     TargetCopy target =
-        new TargetCopy(
-            job.jobId(),
-            image.region(),
-            job.account(),
-            job.kind() == JobKind.IMPORT,
-            image.keyReference(),
-            Optional.of(image.imageId()),
-            image.snapshots(),
-            new TargetState.Available(now(), 0),
-            plan.bytes(),
-            0,
-            1,
-            now(),
-            plannedTarget.transfer(),
-            Optional.empty());
+        newTarget(job, image.region(), plannedTarget.transfer())
+            .keyReference(image.keyReference())
+            .imageId(Optional.of(image.imageId()))
+            .snapshots(image.snapshots())
+            .state(new TargetState.Available(now(), 0))
+            .bytesTotal(plan.bytes())
+            .build();
     changes().put(target);
     changes().emit(events().target(state(), target, plan.bytes()));
   }
@@ -117,27 +128,19 @@ public record JobFactory(DecisionContext context) implements Decider {
   public CopyJobId repair(Snapshot damaged, Snapshot source, TransferMode transfer) {
     CopyJobId id = newJobId();
     CopyJob job =
-        new CopyJob(
-            id,
-            damaged.account(),
-            JobKind.REPAIR,
-            JobState.RUNNING,
-            new RequestToken("repair-" + id),
-            Optional.of(source.region()),
-            Optional.empty(),
-            List.of(source.snapshotId()),
-            List.of(damaged.region()),
-            CopyRequestValidator.DEFAULT_PRIORITY,
-            Optional.empty(),
-            now(),
-            Optional.empty(),
-            changes().cause(),
-            state()
-                .imagesOf(damaged.snapshotId())
-                .filter(image -> !image.attributes().name().isEmpty())
-                .map(Image::version)
-                .findFirst(),
-            Optional.empty());
+        newJob(id, damaged.account())
+            .kind(JobKind.REPAIR)
+            .requestToken(new RequestToken("repair-" + id))
+            .sourceRegion(Optional.of(source.region()))
+            .sourceSnapshots(List.of(source.snapshotId()))
+            .targets(List.of(damaged.region()))
+            .imageVersion(
+                state()
+                    .imagesOf(damaged.snapshotId())
+                    .filter(image -> !image.attributes().name().isEmpty())
+                    .map(Image::version)
+                    .findFirst())
+            .build();
     changes().put(job);
     changes().emit(events().accepted(job, Optional.empty()));
     var unnamed = new Image.Attributes("", Optional.empty(), Optional.empty(), Map.of());
@@ -190,21 +193,14 @@ public record JobFactory(DecisionContext context) implements Decider {
     }
     changes()
         .put(
-            new TargetCopy(
-                job.jobId(),
-                target.region(),
-                job.account(),
-                job.kind() == JobKind.IMPORT,
-                target.keyReference(),
-                imageId,
-                snapshots,
-                new TargetState.Waiting(now()),
-                bytes,
-                0,
-                1,
-                now(),
-                target.transfer(),
-                HubRouting.sourceOverride(state(), job, target.region())));
+            newTarget(job, target.region(), target.transfer())
+                .keyReference(target.keyReference())
+                .imageId(imageId)
+                .snapshots(snapshots)
+                .state(new TargetState.Waiting(now()))
+                .bytesTotal(bytes)
+                .hop(HubRouting.sourceOverride(state(), job, target.region()))
+                .build());
   }
 
   /**

@@ -11,6 +11,7 @@ import io.sealift.model.SnapshotId;
 import io.sealift.protocol.api.ImportRequest;
 import io.sealift.protocol.api.ImportedFrom;
 import io.sealift.protocol.message.TransferMode;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.List;
 import java.util.Optional;
 
@@ -24,6 +25,7 @@ import java.util.Optional;
  * @param seed present if the import adds an existing version to the region, instead of creating a
  *     new one
  */
+@RecordBuilder
 public record ImportPlan(
     RequestToken token,
     RegionId region,

@@ -76,25 +76,29 @@ public record ImportRequestValidator(ClusterState state, AccountId account) {
     KeyReference key =
         requestedKey(request, region).orElseGet(() -> implicitKey(lookup, region, request, seed));
     seed.ifPresent(seedImport -> seedImport.requireReplaceable(state, key));
-    return new ImportPlan(
-        RequestFieldValidator.token(request.requestToken()),
-        region,
-        original.map(Image::attributes).orElse(attributes),
-        original
-            .map(image -> ExtendedImageAttributes.of(state, image.imageId()).traits())
-            .orElseGet(() -> newTraits(request)),
-        key,
-        requireValidDisks(request.disks()),
-        transfer,
-        request.baseId().map(id -> lookup.requireDisks("baseId", region, id)).orElse(List.of()),
-        Optional.of(
+    return ImportPlanBuilder.builder()
+        .token(RequestFieldValidator.token(request.requestToken()))
+        .region(region)
+        .attributes(original.map(Image::attributes).orElse(attributes))
+        .traits(
             original
-                .map(Image::version)
-                .orElseGet(
-                    () -> VersionNumbering.next(state, new ImageNameId(account, request.name())))),
-        request.label(),
-        request.importedFrom(),
-        seed);
+                .map(image -> ExtendedImageAttributes.of(state, image.imageId()).traits())
+                .orElseGet(() -> newTraits(request)))
+        .keyReference(key)
+        .disks(requireValidDisks(request.disks()))
+        .transfer(transfer)
+        .bases(
+            request.baseId().map(id -> lookup.requireDisks("baseId", region, id)).orElse(List.of()))
+        .version(
+            Optional.of(
+                original
+                    .map(Image::version)
+                    .orElseGet(() ->
+                        VersionNumbering.next(state, new ImageNameId(account, request.name())))))
+        .label(request.label())
+        .importedFrom(request.importedFrom())
+        .seed(seed)
+        .build();
   }
 
   /**

@@ -2,12 +2,14 @@ package io.sealift.coordinator.state.index;
 
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.EntityLookup;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import org.jspecify.annotations.Nullable;
 
 /**
  * All indexes of one cluster state. The state keeps this object to itself, so no other code can
  * change an index. Not thread-safe.
  */
+@RecordBuilder
 public record Indexes(
     SegmentIndex segments,
     StorageUsageIndex usage,
@@ -42,30 +44,31 @@ public record Indexes(
     ShareIndex shares = new ShareIndex();
     ImageNameIndex names = new ImageNameIndex();
     ImageIndex images = new ImageIndex(state, shares, names);
-    return new Indexes(
-        segments,
-        new StorageUsageIndex(state, segments),
-        new AccessKeyIndex(state),
-        work,
-        new TargetQueue(state),
-        tasks,
-        new SegmentQueue(state, work, tasks),
-        new VerificationQueue(state, work),
-        new PendingDeletionIndex(state),
-        new ExpiryIndex(state, stacks),
-        stacks,
-        new ChangedRegions(),
-        new ReverseReferenceIndex(state),
-        new SnapshotIndex(state),
-        shares,
-        images,
-        new SnapshotHealthIndex(state),
-        new SnapshotSimilarityIndex(state),
-        new VaultProtectionIndex(state, images),
-        names,
-        new UnsettledVersionIndex(state, names),
-        new JobIndex(),
-        new StateCounts());
+    return IndexesBuilder.builder()
+        .segments(segments)
+        .usage(new StorageUsageIndex(state, segments))
+        .accessKeys(new AccessKeyIndex(state))
+        .work(work)
+        .queue(new TargetQueue(state))
+        .tasks(tasks)
+        .segmentQueue(new SegmentQueue(state, work, tasks))
+        .verifications(new VerificationQueue(state, work))
+        .pendingDeletions(new PendingDeletionIndex(state))
+        .expiry(new ExpiryIndex(state, stacks))
+        .stacks(stacks)
+        .changedRegions(new ChangedRegions())
+        .references(new ReverseReferenceIndex(state))
+        .snapshots(new SnapshotIndex(state))
+        .shares(shares)
+        .images(images)
+        .health(new SnapshotHealthIndex(state))
+        .similarity(new SnapshotSimilarityIndex(state))
+        .protection(new VaultProtectionIndex(state, images))
+        .names(names)
+        .unsettled(new UnsettledVersionIndex(state, names))
+        .jobs(new JobIndex())
+        .counts(new StateCounts())
+        .build();
   }
 
   /**

@@ -1,6 +1,5 @@
 package io.sealift.coordinator.state.index;
 
-import java.util.Objects;
 import io.sealift.coordinator.state.Entity;
 import io.sealift.coordinator.state.EntityLookup;
 import io.sealift.coordinator.state.Image;
@@ -8,7 +7,6 @@ import io.sealift.coordinator.state.ImageNameId;
 import io.sealift.coordinator.state.ImageNameRecord;
 import io.sealift.coordinator.state.KeyRingRecord;
 import io.sealift.coordinator.state.Region;
-import io.sealift.coordinator.state.RegionKey;
 import io.sealift.coordinator.state.RegionStore;
 import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.Snapshot;
@@ -22,6 +20,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -62,7 +61,8 @@ public final class UnsettledVersionIndex {
   /** Whether the change can alter which regions exist, or which images are usable. */
   private boolean affectsAllNames(@Nullable Entity before, @Nullable Entity after) {
     return ImageIndex.changesStatus(before, after)
-        || ((concernsAllNames(before) || concernsAllNames(after)) && !Objects.equals(before, after));
+        || ((concernsAllNames(before) || concernsAllNames(after))
+            && !Objects.equals(before, after));
   }
 
   private boolean concernsAllNames(@Nullable Entity entity) {

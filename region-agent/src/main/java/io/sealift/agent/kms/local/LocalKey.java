@@ -1,6 +1,5 @@
 package io.sealift.agent.kms.local;
 
-import io.soabase.recordbuilder.core.RecordBuilder;
 import io.sealift.agent.kms.KmsException;
 import io.sealift.model.AccountId;
 import io.sealift.model.FailureCode;
@@ -11,6 +10,7 @@ import io.sealift.model.TaskId;
 import io.sealift.protocol.message.KeyDescription;
 import io.sealift.protocol.message.KeyRotation;
 import io.sealift.protocol.message.KeyState;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,7 +42,8 @@ record LocalKey(
     Optional<KeyRotation> rotation,
     List<TaskId> changes,
     long revision,
-    Optional<KeyState> formerState) implements LocalKeyBuilder.With {
+    Optional<KeyState> formerState)
+    implements LocalKeyBuilder.With {
   // How many task ids a key keeps to detect duplicates. Ample, because changes run one at a time.
   private static final int MAX_REMEMBERED_CHANGES = 32;
 
@@ -72,16 +73,15 @@ record LocalKey(
       String description,
       Instant now) {
     return LocalKeyBuilder.builder()
-.keyId(keyId)
-.owner(owner)
-.alias(alias)
-.state(KeyState.ENABLED)
-.version(1)
-.description(description)
-.createdAt(now)
-.changes(List.of())
-.revision(0)
-.build();
+        .keyId(keyId)
+        .owner(owner)
+        .alias(alias)
+        .state(KeyState.ENABLED)
+        .version(1)
+        .description(description)
+        .createdAt(now)
+        .changes(List.of())
+        .build();
   }
 
   LocalKey enabled() throws KmsException {
@@ -189,7 +189,14 @@ record LocalKey(
       String newDescription,
       Optional<KeyRotation> newRotation,
       List<TaskId> newChanges) {
-    return with().state(newState).version(1 + newRotation.orElse(KeyRotation.NONE).madeAt().size()).description(newDescription).deletionAt(newDeletionAt).rotation(newRotation).changes(newChanges).build();
+    return with()
+        .state(newState)
+        .version(1 + newRotation.orElse(KeyRotation.NONE).madeAt().size())
+        .description(newDescription)
+        .deletionAt(newDeletionAt)
+        .rotation(newRotation)
+        .changes(newChanges)
+        .build();
   }
 
   private LocalKey withRevisionAndFormerState(long newRevision, Optional<KeyState> newFormerState) {

@@ -2,11 +2,11 @@ package io.sealift.benchmark.scale;
 
 import io.sealift.model.AgentId;
 import io.sealift.model.AttemptId;
-import io.sealift.model.SealId;
 import io.sealift.model.IdSource;
 import io.sealift.model.KeyId;
 import io.sealift.model.RandomIdSource;
 import io.sealift.model.RegionId;
+import io.sealift.model.SealId;
 import io.sealift.model.StoreId;
 import io.sealift.model.release.ProgramRelease;
 import io.sealift.protocol.message.AgentMessage.AgentRegistered;
