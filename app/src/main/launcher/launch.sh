@@ -22,6 +22,9 @@ read_release() {
 # Kafka unmaps its files with sun.misc.Unsafe.
 permissions=(--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow)
 
+# A coordinator needs an eighth less heap with these. All commands have them, because an archive fits only one kind.
+headers=-XX:+UseCompactObjectHeaders
+
 # Whether the libraries can unpack their native code in a directory: it takes writes, and has room and inodes.
 has_room() {
   local probe=$1/.sealift-$$-$RANDOM enough
@@ -139,7 +142,7 @@ java_options() {
   esac
   # Here agents run under G1. In smaller regions, each block's buffer is a huge object that may start a collection.
   case "${1-}" in up | demo) options+=(-XX:G1HeapRegionSize=4m) ;; esac
-  options+=("${permissions[@]}")
+  options+=("${permissions[@]}" "$headers")
   # shellcheck disable=SC2154 # The caller sets library.
   if [ -s "$library/sealift.jsa" ]; then
     # Java ignores an archive that does not fit its version or the jars. That is no error for the user.
@@ -181,13 +184,14 @@ archive_classes() {
 write_archive() {
   local new=$1
   # Two steps, because only they archive old classes such as picocli's. The heap in the archive needs G1.
+  # docs/dev/design/releases.md says why this is no AOT cache.
   class_path init
   # The archive fits only commands with the same permissions.
   # shellcheck disable=SC2154 # The caller sets java.
   "$java" "${permissions[@]}" -Xshare:off -XX:DumpLoadedClassList="$new.list" -XX:TieredStopAtLevel=1 \
     "${path[@]}" io.sealift.app.ClassTraining >/dev/null 2>&1 </dev/null || true
   class_path version
-  "$java" -Xshare:dump -XX:SharedClassListFile="$new.list" -XX:SharedArchiveFile="$new" -XX:+UseG1GC \
+  "$java" -Xshare:dump -XX:SharedClassListFile="$new.list" -XX:SharedArchiveFile="$new" -XX:+UseG1GC "$headers" \
     "${permissions[@]}" "${path[@]}" >/dev/null 2>&1 </dev/null || true
   rm -f "$new.list"
 }

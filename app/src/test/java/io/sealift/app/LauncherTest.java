@@ -148,6 +148,47 @@ class LauncherTest {
         .containsExactly("none", "none", "-XX:+UseZGC");
   }
 
+  /** With {@code -Xshare:on}, Java refuses to start if the archive does not fit. */
+  @Test
+  void oneClassArchiveFitsAllCommandsWithCompactHeaders() throws Exception {
+    useRealJavaWithItsClassArchive();
+    String commands =
+        """
+        export SEALIFT_JAVA_OPTS='-Xshare:on -XX:+PrintCommandLineFlags'
+        for command in status 'image import' 'image serve' coordinator region-agent up; do
+          flags=$(bash "$0" $command 2>&1) && grep -o .UseCompactObjectHeaders <<<"$flags"
+        done
+        """;
+
+    assertThat(printed("C.UTF-8", commands).lines())
+        .hasSize(6)
+        .containsOnly("+UseCompactObjectHeaders");
+    assertThat(directory.resolve("app/target/lib/sealift.jsa")).isNotEmptyFile();
+  }
+
+  @Test
+  void javaStartsQuietlyIfTheOperatorsOptionsDoNotFitTheClassArchive() throws Exception {
+    useRealJavaWithItsClassArchive();
+    String command = "SEALIFT_JAVA_OPTS=-XX:-UseCompactObjectHeaders bash \"$0\" coordinator 2>&1";
+
+    assertThat(printed("C.UTF-8", command))
+        .contains("Runtime Environment")
+        .as("Java's version, and nothing else")
+        .hasLineCount(3);
+  }
+
+  /** Java archives its own classes, and prints its version instead of running the program. */
+  private void useRealJavaWithItsClassArchive() throws Exception {
+    Files.writeString(directory.resolve("release"), "JAVA_VERSION=\"25.0.1\"");
+    program(
+        "java",
+        """
+        set -f
+        exec "%s/bin/java" $(echo "$*" | sed 's/ io.sealift.app.*/ --version/')
+        """
+            .formatted(System.getProperty("java.home")));
+  }
+
   @Test
   void javasOwnErrorIsNotOnStandardOutput() throws Exception {
     useRealJava();

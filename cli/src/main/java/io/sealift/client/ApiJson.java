@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
  * but not lost: {@link #tree} returns the JSON that a record was decoded from.
  *
  * <p>It uses plain reflection, because Jackson's binding would add about 0.2 s of CPU time to a
- * command (docs/dev/design/cluster.md). Safe for use by many threads.
+ * command (docs/dev/design/releases.md). Safe for use by many threads.
  */
 public final class ApiJson {
   private static final JsonNodeFactory NODES = JsonNodeFactory.instance;

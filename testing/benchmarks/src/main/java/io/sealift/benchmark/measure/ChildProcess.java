@@ -48,6 +48,7 @@ public record ChildProcess(String name, Process process, Path resultFile) implem
     command.add("-XX:+ExitOnOutOfMemoryError");
     // The same JVM options as in the sealift launcher script.
     command.add("-XX:-UsePerfData");
+    command.add("-XX:+UseCompactObjectHeaders");
     command.add("-XX:Tier4InvocationThreshold=60000");
     command.add("-XX:Tier4CompileThreshold=60000");
     command.add("--enable-native-access=ALL-UNNAMED");
