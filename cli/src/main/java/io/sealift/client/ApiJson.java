@@ -14,6 +14,7 @@ import io.sealift.protocol.api.WeeklyHours;
 import io.sealift.protocol.message.Endpoint;
 import io.sealift.protocol.message.TextSanitizer;
 import io.sealift.runtime.json.ForwardCompatibleJson;
+import io.sealift.runtime.json.JsonFlag;
 import io.sealift.runtime.json.StrictJson;
 import java.io.IOException;
 import java.lang.reflect.Constructor;
@@ -176,13 +177,20 @@ public final class ApiJson {
     return arguments[arguments.length - 1];
   }
 
+  private static boolean isFlag(RecordComponent component) {
+    return component.getType() == boolean.class && component.isAnnotationPresent(JsonFlag.class);
+  }
+
   private static Object decodeRecord(JsonNode json, Class<?> type) throws IOException {
     Shape shape = SHAPES.get(type);
     Object[] values = new Object[shape.components.length];
     for (int i = 0; i < values.length; i++) {
       RecordComponent component = shape.components[i];
       String name = component.getName();
-      values[i] = decode(json.path(name), component.getGenericType(), name);
+      values[i] =
+          isFlag(component) && !json.hasNonNull(name)
+              ? false
+              : decode(json.path(name), component.getGenericType(), name);
     }
     Object record = shape.create(values);
     ORIGINALS.put(record, json);
@@ -354,7 +362,10 @@ public final class ApiJson {
       Map<String, Object> fields = new LinkedHashMap<>();
       try {
         for (RecordComponent component : components) {
-          fields.put(component.getName(), component.getAccessor().invoke(record));
+          Object value = component.getAccessor().invoke(record);
+          if (!isFlag(component) || (Boolean) value) {
+            fields.put(component.getName(), value);
+          }
         }
       } catch (ReflectiveOperationException e) {
         throw new IllegalStateException("cannot read a " + record.getClass(), e);

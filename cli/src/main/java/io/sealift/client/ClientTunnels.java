@@ -51,14 +51,14 @@ public record ClientTunnels(
   public AgentDialers agentDialers(
       Endpoint primaryAddress,
       Optional<OtherAddresses> otherAddresses,
-      Optional<Boolean> offersTunnel,
+      boolean offersTunnel,
       Optional<QualifiedAgentId> tunnelAgent) {
     AgentDialers direct = new AgentDialers(primaryAddress, otherAddresses);
-    if (offersTunnel.orElse(false) || primaryAddress.host().equals(Urls.host(api))) {
+    if (offersTunnel || primaryAddress.host().equals(Urls.host(api))) {
       // On the head office's machine, reading must not depend on the coordinator's tunnel.
       direct = direct.withLoopbackFallback();
     }
-    return offersTunnel.orElse(false) && api.getScheme().equals("https")
+    return offersTunnel && api.getScheme().equals("https")
         ? direct.withTunnelFallback(client().toHeadOfficeAgent(tunnelAgent))
         : direct;
   }

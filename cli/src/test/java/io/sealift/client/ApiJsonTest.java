@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sealift.model.RegionId;
 import io.sealift.protocol.api.BandwidthCalendar;
+import io.sealift.protocol.api.RegionApi.RemovalQuery;
 import io.sealift.protocol.api.RegionChange;
 import io.sealift.protocol.api.RegionChangeBuilder;
 import io.sealift.protocol.api.WeeklyHours;
@@ -54,10 +55,17 @@ class ApiJsonTest {
   }
 
   @Test
+  void aFlagIsAbsentUnlessItIsTrue() throws IOException {
+    assertThat(decode("{}", RemovalQuery.class).force()).isFalse();
+    assertThat(ApiJson.line(new RemovalQuery(false))).isEqualTo("{}");
+    assertThat(ApiJson.line(new RemovalQuery(true))).isEqualTo("{\"force\":true}");
+  }
+
+  @Test
   void aRequestIsWrittenAsTheCoordinatorReadsIt() throws IOException {
     RegionChange change =
         RegionChangeBuilder.builder()
-            .unlimited(Optional.of(true))
+            .unlimited(true)
             .windows(
                 Optional.of(
                     List.of(

@@ -36,7 +36,7 @@ class ClientTunnelsTest {
         new AccessKey("ak-1", "secret"));
   }
 
-  private static Dialer control(String url, Optional<Boolean> offered) {
+  private static Dialer control(String url, boolean offered) {
     return login(url)
         .agentDialers(
             new Endpoint("north.example", 9102), Optional.empty(), offered, Optional.empty())
@@ -45,18 +45,16 @@ class ClientTunnelsTest {
 
   @Test
   void onlyAnOfferedTunnelIsTriedAndItComesLast() {
-    assertThat(control(API, Optional.of(true)).routes())
-        .map(DialRoute::isDirect)
-        .containsExactly(true, false);
-    assertThat(control(API, Optional.empty()).routes()).hasSize(1);
-    assertThat(control("http://127.0.0.1:1", Optional.of(true)).routes()).hasSize(1);
+    assertThat(control(API, true).routes()).map(DialRoute::isDirect).containsExactly(true, false);
+    assertThat(control(API, false).routes()).hasSize(1);
+    assertThat(control("http://127.0.0.1:1", true).routes()).hasSize(1);
   }
 
   @Test
   void theDialersOfOneLoginShareTheirLastRoute() {
-    Dialer first = control(API, Optional.of(true));
+    Dialer first = control(API, true);
 
-    assertThat(control(API, Optional.of(true))).isEqualTo(first);
+    assertThat(control(API, true)).isEqualTo(first);
   }
 
   @Test

@@ -28,11 +28,6 @@ public final class TestCommands {
   /** An access key with all rights of its account, which does not expire. */
   public static AccountCommand addAccessKey(AccountId account, AccountCommand.NewKey key) {
     return new AccountCommand.AddAccessKey(
-        account.value(),
-        key,
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty());
+        account.value(), key, Optional.empty(), Optional.empty(), Optional.empty(), false);
   }
 }

@@ -161,7 +161,7 @@ public final class FakeCoordinator implements AutoCloseable {
             1 << 20,
             older,
             soon(),
-            Optional.empty()));
+            false));
   }
 
   public String grantTicket(SourceSnapshot source, TestRegion target) {

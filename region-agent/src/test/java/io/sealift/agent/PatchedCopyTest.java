@@ -317,7 +317,7 @@ class PatchedCopyTest extends WithTwoVersions {
         3,
         older,
         Instant.MAX,
-        Optional.empty());
+        false);
   }
 
   private PatchService patchesWith(Runnable fault) {

@@ -91,8 +91,7 @@ record LoginChecks(
     sites.forEach((region, agents) ->
         agents.forEach(agent -> {
           boolean isHeadOffice =
-              agent.tunnel().orElse(false)
-                  || agent.endpoint().host().equals(Urls.host(settings.endpoint()));
+              agent.tunnel() || agent.endpoint().host().equals(Urls.host(settings.endpoint()));
           boolean isNeeded = isHeadOffice ? !hasFailed : sites.size() == 1;
           runner.startAll(
               "port",

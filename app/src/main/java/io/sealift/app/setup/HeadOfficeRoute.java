@@ -142,7 +142,7 @@ record HeadOfficeRoute(
     } else if (!overrides.has(URL_SETTING)) {
       agent.set(URL_SETTING, "https://" + Urls.hostHeader(server));
     }
-    Optional<HttpProxy> proxy = proxies().proxyFor(server).filter(_ -> hasTunnel);
+    Optional<HttpProxy> proxy = hasTunnel ? proxies().proxyFor(server) : Optional.empty();
     if (proxy.isEmpty()) {
       agent.remove(PROXY_SETTING);
       agent.remove(PROXY_FILE_SETTING);

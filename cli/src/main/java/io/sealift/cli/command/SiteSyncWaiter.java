@@ -67,8 +67,7 @@ public record SiteSyncWaiter(KnownSitesCache sitesCache, UserMessages messages) 
         return Map.of("sitesUnknown", true);
       }
       List<SiteJson> laggingSites = filterLagging(sites.get(), unconfirmed::contains);
-      if (retries.isTimedOut()
-          || laggingSites.stream().noneMatch(site -> site.catchingUp().orElse(false))) {
+      if (retries.isTimedOut() || laggingSites.stream().noneMatch(SiteJson::catchingUp)) {
         return warn(withReasons(laggingSites), "may still serve an older version as " + name);
       }
       // Later changes can put a site behind again, but it then has this one.

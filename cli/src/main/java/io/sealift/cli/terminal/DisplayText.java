@@ -61,7 +61,7 @@ public final class DisplayText {
     if (areAllListed && !open.isEmpty() && open.stream().allMatch(DisplayText::isWaiting)) {
       return "waiting";
     }
-    return job.paused().orElse(false) ? "paused" : constant(job.state());
+    return job.paused() ? "paused" : constant(job.state());
   }
 
   /** Returns a target's display state, which is "waiting" in whichever phase it has to wait. */

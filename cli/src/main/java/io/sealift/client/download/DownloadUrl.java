@@ -87,7 +87,7 @@ public final class DownloadUrl {
         next.uri().getRawPath().contains("./")
             ? WebUrl.parseRedirect(next.uri().normalize().toString())
             : next,
-        next.authorization().or(() -> authorization.filter(any -> isSameServer)));
+        next.authorization().or(() -> isSameServer ? authorization : Optional.empty()));
   }
 
   public boolean isSecure() {

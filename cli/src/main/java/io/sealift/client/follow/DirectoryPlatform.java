@@ -288,7 +288,7 @@ record DirectoryPlatform(ImageFollowConfig config) implements VmTemplatePlatform
     Optional<String> rawExtension =
         disk.nonDiskMedium()
             .map(NonDiskMedium::extension)
-            .or(() -> Optional.of("raw").filter(any -> ReservedSettings.wantsRaw(config)));
+            .or(() -> ReservedSettings.wantsRaw(config) ? Optional.of("raw") : Optional.empty());
     Path file = folder.resolve(stem + "." + rawExtension.orElse("qcow2"));
     create(file, mode);
     if (rawExtension.isPresent()) {

@@ -188,7 +188,8 @@ record IncusPlatform(ImageFollowConfig config, HostCommandRunner runner, UserMes
             .lines()
             .anyMatch("public: true"::equals);
     return new InheritedSettings(
-        image.profiles().orElse(List.of("default")), Optional.of("public").filter(_ -> isPublic));
+        image.profiles().orElse(List.of("default")),
+        isPublic ? Optional.of("public") : Optional.empty());
   }
 
   /**

@@ -185,7 +185,7 @@ public final class PatternPass {
    */
   private Optional<LastFollowResult> lastResult(String image) throws CommandFailure {
     Optional<ImageFollowConfig> entry =
-        pattern.forImage(image).filter(any -> takenNames.contains(image));
+        takenNames.contains(image) ? pattern.forImage(image) : Optional.empty();
     return entry.isEmpty()
         ? Optional.empty()
         : LastFollowResult.read(paths.workDirectory(entry.get()));

@@ -81,7 +81,7 @@ public final class ImportSourceDisks implements AutoCloseable {
           sourceDisks.add(
               file,
               file.path().equals(StdinDisk.ARGUMENT) ? stdin : Optional.empty(),
-              checksum.filter(any -> sourceDisks.disks.isEmpty()));
+              sourceDisks.disks.isEmpty() ? checksum : Optional.empty());
         } else {
           sourceDisks.add(((DiskInput.FromNbd) input).address());
         }

@@ -85,11 +85,7 @@ public final class SiteClient {
         // This is asked while no coordinator answers, so a tunnel would only cost time.
         var direct =
             new SiteAgentJson(
-                agent.endpoint(),
-                agent.publicKey(),
-                agent.others(),
-                Optional.empty(),
-                Optional.empty());
+                agent.endpoint(), agent.publicKey(), agent.others(), false, Optional.empty());
         var _ = SiteConnection.greet(site.region(), direct, tunnels);
         return true;
       } catch (IOException e) {

@@ -182,7 +182,7 @@ public record SiteImageCatalog(
   static ImageFound toLookupResult(String text, SiteImage siteImage) {
     ImageJson image = siteImage.image();
     Optional<String> notice = Optional.empty();
-    if (image.withdrawn().orElse(false)) {
+    if (image.withdrawn()) {
       notice = Optional.of(ImageNames.version(image) + " is withdrawn");
     } else if (!text.equals(image.imageId().value())
         && ImageName.parse(text).filter(SiteImageCatalog::meansLatest).isPresent()) {

@@ -106,7 +106,8 @@ public final class HashedDisk {
         FileDisk disk = rawDisks.get(disks.size());
         Map<Integer, BlockHashes> hashCache = new ConcurrentHashMap<>();
         DiskSketchBuilder sketchBuilder = new DiskSketchBuilder();
-        Optional<ObjIntConsumer<byte[]>> reader = firstDiskReader.filter(any -> disks.isEmpty());
+        Optional<ObjIntConsumer<byte[]>> reader =
+            disks.isEmpty() ? firstDiskReader : Optional.empty();
         List<Future<DiskHashes.Segment>> futures = new ArrayList<>();
         for (int number = 0; number < disk.geometry().segmentCount(); number++) {
           int segment = number;

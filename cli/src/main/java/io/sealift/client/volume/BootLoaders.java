@@ -70,8 +70,9 @@ record BootLoaders(
           code.startsWith("\3\2", 62) || disk.slice(core, SECTOR_BYTES).countDataBytes() > 0;
       return new BootLoaders(
           hasCore,
-          Optional.of("GRUB's core image is missing; run grub-install again")
-              .filter(any -> !hasCore),
+          hasCore
+              ? Optional.empty()
+              : Optional.of("GRUB's core image is missing; run grub-install again"),
           true,
           programs);
     }
@@ -139,7 +140,7 @@ record BootLoaders(
     if (hasGrubCode) {
       processors.add(ProcessorFamily.X86);
     }
-    return processors.stream().findFirst().filter(any -> processors.size() == 1);
+    return processors.size() == 1 ? processors.stream().findFirst() : Optional.empty();
   }
 
   /** Says why a new VM finds none of the EFI programs, with the cure. */

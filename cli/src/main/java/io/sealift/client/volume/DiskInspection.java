@@ -50,7 +50,7 @@ public final class DiskInspection {
     table = PartitionTable.read(isCompressed ? disk.slice(0, 0) : disk);
     // An archive may hold an ISO image or a file system at any offset, but a disk has its table
     // first.
-    archive = kind.filter(_ -> table.partitions().isEmpty());
+    archive = table.partitions().isEmpty() ? kind : Optional.empty();
     isIso = archive.isEmpty() && VolumeKind.ISO.matches(disk);
     for (var partition : table.partitions()) {
       if (!isIso && !PartitionTable.EXTENDED.contains(partition.type())) {
@@ -181,7 +181,7 @@ public final class DiskInspection {
                 new DiskLayout(
                     usage,
                     firmware,
-                    table.hasBackup().filter(any -> !isIso),
+                    isIso ? Optional.empty() : table.hasBackup(),
                     isWindows(),
                     defects)));
   }
@@ -244,14 +244,16 @@ public final class DiskInspection {
             .map(Firmware.UEFI::equals)
             .orElse(!loaders.hasBiosLoader() || FirmwareDetector.isWindowsGpt(table));
     boolean triesBios = bootMode.map(Firmware.BIOS::equals).orElse(loaders.efiPrograms().isEmpty());
-    loaders
-        .efiProblem()
-        .filter(any -> triesUefi)
-        .ifPresent(problem -> obstacles.add("a new VM cannot boot by UEFI: " + problem));
-    loaders
-        .biosProblem()
-        .filter(any -> triesBios)
-        .ifPresent(problem -> obstacles.add("a new VM cannot boot by BIOS: " + problem));
+    if (triesUefi) {
+      loaders
+          .efiProblem()
+          .ifPresent(problem -> obstacles.add("a new VM cannot boot by UEFI: " + problem));
+    }
+    if (triesBios) {
+      loaders
+          .biosProblem()
+          .ifPresent(problem -> obstacles.add("a new VM cannot boot by BIOS: " + problem));
+    }
     if (triesUefi
         && loaders.efiPrograms().isEmpty()
         && volumes.stream().anyMatch(volume -> volume.isFat() && volume.isForFirmware())) {

@@ -97,8 +97,7 @@ public final class TestSite implements TemplateReconciler.ImageSource {
 
   /** A version that is not the latest one is withdrawn. */
   static SiteImage image(int version, boolean isLatest, int disks, Integer... releasedLater) {
-    return released(
-        json(version, disks).withdrawn(Optional.of(!isLatest)).build(), isLatest, releasedLater);
+    return released(json(version, disks).withdrawn(!isLatest).build(), isLatest, releasedLater);
   }
 
   static SiteImage image(int version, int disks, String bootMode, String platform) {

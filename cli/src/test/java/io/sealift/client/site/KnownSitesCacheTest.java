@@ -34,11 +34,7 @@ class KnownSitesCacheTest {
   private static final List<SiteAgentJson> AGENTS =
       List.of(
           new SiteAgentJson(
-              new Endpoint("agent", 8443),
-              "agent-key",
-              Optional.empty(),
-              Optional.empty(),
-              Optional.empty()));
+              new Endpoint("agent", 8443), "agent-key", Optional.empty(), false, Optional.empty()));
 
   @TempDir Path home;
 
@@ -71,8 +67,7 @@ class KnownSitesCacheTest {
   }
 
   private void login() throws IOException {
-    sites("host")
-        .save(answer("old", new SiteJson(SOUTH, AGENTS, Optional.empty(), Optional.empty())));
+    sites("host").save(answer("old", new SiteJson(SOUTH, AGENTS, Optional.empty(), false)));
   }
 
   private Path file() throws IOException {
@@ -103,9 +98,7 @@ class KnownSitesCacheTest {
   void aSilentRegionKeepsItsAgentsAndKeys() throws IOException {
     login();
     sites("host")
-        .save(
-            answer(
-                "new", new SiteJson(SOUTH, List.of(), Optional.of("no agent"), Optional.empty())));
+        .save(answer("new", new SiteJson(SOUTH, List.of(), Optional.of("no agent"), false)));
 
     assertThat(saved()).containsExactly(new SavedSite(SOUTH, AGENTS, List.of("new", "old"), true));
   }
@@ -113,12 +106,10 @@ class KnownSitesCacheTest {
   @Test
   void anOldSigningKeyEndsWhenTheSiteHasCaughtUp() throws IOException {
     login();
-    sites("host")
-        .save(answer("new", new SiteJson(SOUTH, AGENTS, Optional.of("slow"), Optional.empty())));
+    sites("host").save(answer("new", new SiteJson(SOUTH, AGENTS, Optional.of("slow"), false)));
     assertThat(saved().get(0).signingKeys()).containsExactly("new", "old");
 
-    sites("host")
-        .save(answer("new", new SiteJson(SOUTH, AGENTS, Optional.empty(), Optional.empty())));
+    sites("host").save(answer("new", new SiteJson(SOUTH, AGENTS, Optional.empty(), false)));
     assertThat(saved().get(0).signingKeys()).containsExactly("new");
   }
 

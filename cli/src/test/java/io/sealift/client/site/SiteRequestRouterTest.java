@@ -115,11 +115,11 @@ class SiteRequestRouterTest {
                     new Endpoint("127.0.0.1", port),
                     key,
                     Optional.empty(),
-                    Optional.empty(),
+                    false,
                     Optional.empty()))
             .toList(),
         Optional.empty(),
-        Optional.empty());
+        false);
   }
 
   private void answer(HttpExchange exchange) throws IOException {
@@ -226,13 +226,13 @@ class SiteRequestRouterTest {
             new Endpoint("127.0.0.1", server.getAddress().getPort()),
             AGENT.verifier().encoded().get(0),
             Optional.of(others),
-            Optional.empty(),
+            false,
             Optional.empty());
     new KnownSitesCache(sites.client(), environment)
         .save(
             KnownSitesCacheTest.answer(
                 SiteImageCatalogTest.COORDINATOR.verifier().encoded().get(0),
-                new SiteJson(SOUTH, List.of(saved), Optional.empty(), Optional.empty())));
+                new SiteJson(SOUTH, List.of(saved), Optional.empty(), false)));
     environment.put("HTTPS_PROXY", "127.0.0.1:1");
 
     try {

@@ -159,9 +159,9 @@ public final class FingerprintResponder {
     }
 
     byte[] compute() throws FailureException {
-      helpers
-          .filter(any -> positions.size() >= MIN_SHARED_BLOCKS)
-          .ifPresent(threads -> threads.start(this::help, this));
+      if (positions.size() >= MIN_SHARED_BLOCKS) {
+        helpers.ifPresent(threads -> threads.start(this::help, this));
+      }
       ByteArrayOutputStream out = new ByteArrayOutputStream();
       byte[] plain = new byte[blockBytes];
       try {

@@ -4,6 +4,7 @@ import io.sealift.model.AccountId;
 import io.sealift.model.CopyJobId;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.audit.AuditSearch;
+import io.sealift.runtime.json.JsonFlag;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -98,7 +99,7 @@ public final class AccountApi {
       Optional<Instant> expiresAt,
       Optional<String> description,
       Optional<Instant> lastUsedAt,
-      Optional<Boolean> kafka) {}
+      @JsonFlag boolean kafka) {}
 
   /**
    * @param allow the only kind of work that the key may do; by default, the key has all rights of
@@ -117,7 +118,7 @@ public final class AccountApi {
       Optional<List<String>> images,
       Optional<Integer> expiresInSeconds,
       Optional<String> description,
-      Optional<Boolean> kafka) {}
+      @JsonFlag boolean kafka) {}
 
   /**
    * @param successor the access key that replaces the disabled key and inherits its records. If

@@ -1,5 +1,6 @@
 package io.sealift.protocol.api;
 
+import io.sealift.runtime.json.JsonFlag;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.Optional;
 
@@ -20,7 +21,7 @@ import java.util.Optional;
 @RecordBuilder
 public record BootFindings(
     Optional<Firmware> onlyFirmware,
-    Optional<Boolean> bootsBothWays,
+    @JsonFlag boolean bootsBothWays,
     Optional<Firmware> ovaFirmware,
     Optional<Boolean> ovaIsWindows,
     Optional<DiskContent> content,

@@ -2,6 +2,7 @@ package io.sealift.protocol.api;
 
 import io.sealift.model.CopyJobId;
 import io.sealift.model.ImageId;
+import io.sealift.runtime.json.JsonFlag;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -53,7 +54,7 @@ public final class ImageApi {
    * @param force true to delete the image even if linked disks of VMs still depend on it; these
    *     disks then stop working
    */
-  public record ImageDeletion(Optional<Boolean> keepSnapshots, Optional<Boolean> force) {}
+  public record ImageDeletion(@JsonFlag boolean keepSnapshots, @JsonFlag boolean force) {}
 
   public record ImageTags(Map<String, String> tags) {}
 

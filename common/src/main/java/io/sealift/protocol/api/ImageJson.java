@@ -8,6 +8,7 @@ import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotId;
 import io.sealift.model.digest.DiskDigest;
 import io.sealift.model.digest.ImageDigest;
+import io.sealift.runtime.json.JsonFlag;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Instant;
 import java.util.List;
@@ -54,11 +55,11 @@ public record ImageJson(
     Optional<String> description,
     ImageStatus status,
     Optional<String> statusReason,
-    Optional<Boolean> withdrawn,
+    @JsonFlag boolean withdrawn,
     int progress,
     Optional<String> keyName,
     Optional<KeyReference> keyId,
-    Optional<Boolean> hasOwnersKey,
+    @JsonFlag boolean hasOwnersKey,
     List<ImageDisk> disks,
     Map<String, String> tags,
     Optional<String> resourceGroup,

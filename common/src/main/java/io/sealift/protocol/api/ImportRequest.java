@@ -5,6 +5,7 @@ import io.sealift.model.digest.DiskDigest;
 import io.sealift.model.digest.DiskSketch;
 import io.sealift.model.digest.ImageDigest;
 import io.sealift.protocol.message.CopyTargetRequest;
+import io.sealift.runtime.json.JsonFlag;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.List;
 import java.util.Map;
@@ -60,7 +61,7 @@ public record ImportRequest(
     Optional<ImportedFrom> importedFrom,
     Optional<BootFindings> findings,
     @JsonView(CopyTargetRequest.Hint.class) Optional<String> signature,
-    Optional<Boolean> force,
+    @JsonFlag boolean force,
     Optional<List<DiskCheck>> allow)
     implements ImportRequestBuilder.With {
   public ImportRequest {
@@ -69,7 +70,7 @@ public record ImportRequest(
 
   /** Whether the user accepts a disk that fails this check. */
   public boolean allows(DiskCheck check) {
-    return force.orElse(false) || allow.orElse(List.of()).contains(check);
+    return force || allow.orElse(List.of()).contains(check);
   }
 
   /**

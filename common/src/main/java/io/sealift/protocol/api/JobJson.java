@@ -5,6 +5,7 @@ import io.sealift.model.CopyJobId;
 import io.sealift.model.ImageId;
 import io.sealift.model.RegionId;
 import io.sealift.model.digest.ImageDigest;
+import io.sealift.runtime.json.JsonFlag;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Instant;
 import java.util.List;
@@ -34,8 +35,8 @@ public record JobJson(
     AccountId account,
     JobKind kind,
     JobState state,
-    Optional<Boolean> paused,
-    Optional<Boolean> restartable,
+    @JsonFlag boolean paused,
+    @JsonFlag boolean restartable,
     Optional<String> name,
     Optional<Integer> version,
     Optional<ImageDigest> digest,
@@ -45,7 +46,7 @@ public record JobJson(
     Optional<Long> maxBytesPerSecond,
     Instant createdAt,
     Optional<Instant> finishedAt,
-    Optional<Boolean> archived,
+    @JsonFlag boolean archived,
     List<TargetJson> targets,
     Optional<JobGroup> group,
     Optional<String> accessKeyId)

@@ -2,6 +2,7 @@ package io.sealift.protocol.api;
 
 import io.sealift.model.RegionId;
 import io.sealift.protocol.message.Endpoint;
+import io.sealift.runtime.json.JsonFlag;
 import java.util.Optional;
 
 /**
@@ -21,7 +22,7 @@ public record LinkJson(
     Optional<String> problem,
     Optional<Long> roundTripMicros,
     Optional<Long> bytesPerSecond,
-    Optional<Boolean> tunnel) {
+    @JsonFlag boolean tunnel) {
   /**
    * The result of the link's last probe. {@code UNKNOWN} means that both regions have agents, but
    * no probe has finished yet.

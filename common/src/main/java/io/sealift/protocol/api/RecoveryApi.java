@@ -1,5 +1,6 @@
 package io.sealift.protocol.api;
 
+import io.sealift.runtime.json.JsonFlag;
 import java.util.List;
 import java.util.Optional;
 
@@ -25,7 +26,7 @@ public final class RecoveryApi {
    * @param adopt the catalogue entries in the store to accept although no coordinator has signed
    *     them: their ids from the report of an earlier rebuild, or {@code all}
    */
-  public record Rebuild(Optional<Boolean> dryRun, Optional<List<String>> adopt) {
+  public record Rebuild(@JsonFlag boolean dryRun, Optional<List<String>> adopt) {
     public static final String ALL = "all";
   }
 
@@ -45,7 +46,7 @@ public final class RecoveryApi {
    *     names all regions, and {@code all} every right. A right that has been revoked stays revoked
    */
   public record Confirmation(
-      Optional<List<String>> except, Optional<Boolean> onlyRegions, Optional<List<String>> enable) {
+      Optional<List<String>> except, @JsonFlag boolean onlyRegions, Optional<List<String>> enable) {
     public static final String ALL = "all";
     public static final String REGIONS = "regions";
   }

@@ -2,6 +2,7 @@ package io.sealift.protocol.api;
 
 import io.sealift.model.KeyRingId;
 import io.sealift.model.RegionId;
+import io.sealift.runtime.json.JsonFlag;
 import java.util.List;
 import java.util.Optional;
 
@@ -52,14 +53,14 @@ public final class RegionApi {
   /**
    * @param force true removes the region even if data would be lost
    */
-  public record RemovalQuery(Optional<Boolean> force) {}
+  public record RemovalQuery(@JsonFlag boolean force) {}
 
   /**
    * @param force true replaces the region's machine even if data would be lost
    * @param keyRingId the key ring that the new machine gets from a backup. If the region had a
    *     different key ring, its keys are declared lost
    */
-  public record Replacement(Optional<Boolean> force, Optional<KeyRingId> keyRingId) {}
+  public record Replacement(@JsonFlag boolean force, Optional<KeyRingId> keyRingId) {}
 
   /**
    * @param remaining a command that an administrator must still run to end the region's access to

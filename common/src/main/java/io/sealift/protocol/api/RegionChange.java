@@ -1,5 +1,6 @@
 package io.sealift.protocol.api;
 
+import io.sealift.runtime.json.JsonFlag;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.List;
 import java.util.Optional;
@@ -27,12 +28,12 @@ import java.util.Optional;
 public record RegionChange(
     Optional<String> via,
     Optional<Long> maxBytesPerSecond,
-    Optional<Boolean> unlimited,
+    @JsonFlag boolean unlimited,
     Optional<List<BandwidthCalendar.RateWindow>> windows,
     Optional<String> zone,
     Optional<Long> scrubEverySeconds,
     Optional<Long> scrubBytesPerSecond,
     Optional<Long> maxOfflineSeconds,
     Optional<Long> maxSendBytesPerSecond,
-    Optional<Boolean> sendUnlimited,
+    @JsonFlag boolean sendUnlimited,
     Optional<List<BandwidthCalendar.RateWindow>> sendWindows) {}

@@ -4,6 +4,7 @@ import io.sealift.model.QualifiedAgentId;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.message.Endpoint;
 import io.sealift.protocol.message.OtherAddresses;
+import io.sealift.runtime.json.JsonFlag;
 import java.util.List;
 import java.util.Optional;
 
@@ -30,7 +31,7 @@ public record SitesJson(
       RegionId region,
       List<SiteAgentJson> agents,
       Optional<String> behind,
-      Optional<Boolean> catchingUp) {}
+      @JsonFlag boolean catchingUp) {}
 
   /**
    * An agent that answers hosts.
@@ -45,6 +46,6 @@ public record SitesJson(
       Endpoint endpoint,
       String publicKey,
       Optional<OtherAddresses> others,
-      Optional<Boolean> tunnel,
+      @JsonFlag boolean tunnel,
       Optional<QualifiedAgentId> tunnelAgent) {}
 }

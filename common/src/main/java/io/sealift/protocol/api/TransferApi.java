@@ -8,6 +8,7 @@ import io.sealift.model.digest.DiskDigest;
 import io.sealift.protocol.message.Endpoint;
 import io.sealift.protocol.message.OtherAddresses;
 import io.sealift.protocol.message.SegmentFileName;
+import io.sealift.runtime.json.JsonFlag;
 import java.util.List;
 import java.util.Optional;
 
@@ -58,7 +59,7 @@ public final class TransferApi {
       String certificateSha256,
       List<UploadDiskJson> disks,
       Optional<OtherAddresses> others,
-      Optional<Boolean> tunnel,
+      @JsonFlag boolean tunnel,
       Optional<QualifiedAgentId> tunnelAgent) {}
 
   public record UploadDiskJson(
@@ -87,7 +88,7 @@ public final class TransferApi {
       List<DownloadDiskJson> disks,
       Optional<String> notice,
       Optional<OtherAddresses> others,
-      Optional<Boolean> tunnel,
+      @JsonFlag boolean tunnel,
       Optional<QualifiedAgentId> tunnelAgent) {}
 
   /**

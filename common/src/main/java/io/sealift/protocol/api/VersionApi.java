@@ -1,6 +1,7 @@
 package io.sealift.protocol.api;
 
 import io.sealift.model.RegionId;
+import io.sealift.runtime.json.JsonFlag;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -94,20 +95,20 @@ public final class VersionApi {
       Optional<List<RuleTarget>> targets,
       Optional<List<String>> optional,
       Optional<Integer> keep,
-      Optional<Boolean> keepAll,
+      @JsonFlag boolean keepAll,
       Optional<Map<String, Integer>> keepIn,
       Optional<Long> maxWaitSeconds,
-      Optional<Boolean> waitForever,
+      @JsonFlag boolean waitForever,
       Optional<Long> graceSeconds,
       Optional<Boolean> manual,
       Optional<String> transfer,
-      Optional<Boolean> dryRun,
+      @JsonFlag boolean dryRun,
       Optional<List<String>> trust,
       Optional<List<RuleTarget>> add,
       Optional<List<String>> remove,
       Optional<List<String>> pilots,
       Optional<Long> releaseAfterSeconds,
-      Optional<Boolean> releaseAfterNever) {}
+      @JsonFlag boolean releaseAfterNever) {}
 
   public record PlannedCopy(int version, RegionId region) {}
 
@@ -119,7 +120,7 @@ public final class VersionApi {
    *     withdrawing the latest version without a complete earlier one; withdrawing an unknown
    *     digest
    */
-  public record VersionChange(String image, Optional<Boolean> force) {}
+  public record VersionChange(String image, @JsonFlag boolean force) {}
 
   /**
    * @param image a version, as {@code web:7}. A bare name is accepted only if it has a single
@@ -131,9 +132,9 @@ public final class VersionApi {
   public record VersionDeletion(
       String image,
       Optional<String> region,
-      Optional<Boolean> allVersions,
-      Optional<Boolean> keepSnapshots,
-      Optional<Boolean> force) {}
+      @JsonFlag boolean allVersions,
+      @JsonFlag boolean keepSnapshots,
+      @JsonFlag boolean force) {}
 
   /**
    * @param image a version, as {@code web:7}

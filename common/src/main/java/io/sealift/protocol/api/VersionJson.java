@@ -4,6 +4,7 @@ import io.sealift.model.CopyJobId;
 import io.sealift.model.ImageId;
 import io.sealift.model.RegionId;
 import io.sealift.model.digest.ImageDigest;
+import io.sealift.runtime.json.JsonFlag;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Instant;
 import java.util.List;
@@ -88,7 +89,7 @@ public record VersionJson(
       Optional<String> keyName,
       Optional<String> reason,
       Optional<Remedy> remedy,
-      Optional<Boolean> paused,
+      @JsonFlag boolean paused,
       Optional<Long> bytesTotal,
       Optional<Long> bytesTransferred,
       Optional<Long> storedBytes)

@@ -1,6 +1,7 @@
 package io.sealift.protocol.audit;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import io.sealift.runtime.json.JsonFlag;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.List;
 import java.util.Optional;
@@ -93,7 +94,7 @@ public record AuditEntry(
   public record What(
       String action,
       Optional<String> activity,
-      Optional<Boolean> step,
+      @JsonFlag boolean step,
       Optional<String> purpose,
       Optional<String> requestId,
       Optional<String> traceId,

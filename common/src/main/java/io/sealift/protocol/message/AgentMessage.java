@@ -5,6 +5,7 @@ import io.sealift.model.AgentId;
 import io.sealift.model.QualifiedAgentId;
 import io.sealift.model.RegionId;
 import io.sealift.model.release.ProgramRelease;
+import io.sealift.runtime.json.JsonFlag;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Duration;
 import java.time.Instant;
@@ -269,7 +270,7 @@ public sealed interface AgentMessage extends MessageFromRegion {
       Optional<String> receiving,
       int receivedBytes,
       Optional<UntrustedText> failure,
-      Optional<Boolean> wantsReceipt)
+      @JsonFlag boolean wantsReceipt)
       implements AgentMessage {
     public BackupsChecked {
       if (receivedBytes < 0

@@ -1,6 +1,7 @@
 package io.sealift.protocol.message;
 
 import io.sealift.model.RegionId;
+import io.sealift.runtime.json.JsonFlag;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -23,7 +24,7 @@ public record LinkProbeResult(
     Optional<UntrustedText> problem,
     long roundTripMicros,
     Optional<Long> bytesPerSecond,
-    Optional<Boolean> tunnel) {
+    @JsonFlag boolean tunnel) {
   /** The time between two probes of a link that seems open, although requests over it fail. */
   public static final Duration INTERVAL = Duration.ofSeconds(30);
 

@@ -6,6 +6,7 @@ import io.sealift.model.AttemptId;
 import io.sealift.model.FailureCode;
 import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotId;
+import io.sealift.runtime.json.JsonFlag;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Instant;
 import java.util.List;
@@ -217,7 +218,7 @@ public sealed interface ReportMessage extends MessageFromRegion {
    *     its restore was never confirmed; otherwise absent
    */
   record RevocationsSeen(
-      AgentId agentId, RegionId region, SignedRevocations revocations, Optional<Boolean> outdated)
+      AgentId agentId, RegionId region, SignedRevocations revocations, @JsonFlag boolean outdated)
       implements ReportMessage {}
 
   /**

@@ -5,6 +5,7 @@ import io.sealift.model.AccountId;
 import io.sealift.model.KeyId;
 import io.sealift.model.KeyReference;
 import io.sealift.model.SnapshotId;
+import io.sealift.runtime.json.JsonFlag;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.List;
 import java.util.Optional;
@@ -146,7 +147,7 @@ public sealed interface TaskMessage {
       String description,
       Optional<Integer> deletionDays,
       Optional<Long> rotationSeconds,
-      Optional<Boolean> enable)
+      @JsonFlag boolean enable)
       implements TaskMessage {
     /** Creates a task after which a cancelled deletion restores the key's former state. */
     @SuppressWarnings("checkstyle:ParameterNumber") // The record's components.
@@ -158,15 +159,7 @@ public sealed interface TaskMessage {
         String description,
         Optional<Integer> deletionDays,
         Optional<Long> rotationSeconds) {
-      this(
-          head,
-          action,
-          keyId,
-          account,
-          description,
-          deletionDays,
-          rotationSeconds,
-          Optional.empty());
+      this(head, action, keyId, account, description, deletionDays, rotationSeconds, false);
     }
   }
 

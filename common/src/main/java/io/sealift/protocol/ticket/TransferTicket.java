@@ -10,6 +10,7 @@ import io.sealift.model.SnapshotId;
 import io.sealift.model.digest.DiskDigest;
 import io.sealift.protocol.message.PreparedSnapshot;
 import io.sealift.protocol.message.TaskHeader;
+import io.sealift.runtime.json.JsonFlag;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.Set;
@@ -54,7 +55,7 @@ public sealed interface TransferTicket {
       int endSegment,
       Optional<PatchBase> older,
       Instant expires,
-      Optional<Boolean> background)
+      @JsonFlag boolean background)
       implements TransferTicket {
 
     public boolean leavesRegion() {

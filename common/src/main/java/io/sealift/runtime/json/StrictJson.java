@@ -175,12 +175,14 @@ public final class StrictJson {
    */
   private static final class Annotations extends JacksonAnnotationIntrospector {
     /**
-     * Marks every constructor parameter as a required JSON field, unless it is an {@link Optional}.
+     * Marks every constructor parameter as a required JSON field, unless it is an {@link Optional}
+     * or a {@link JsonFlag}.
      */
     @Override
     public @Nullable Boolean hasRequiredMarker(AnnotatedMember member) {
       return member instanceof AnnotatedParameter parameter
-          ? (Boolean) (parameter.getRawType() != Optional.class)
+          ? (Boolean)
+              (parameter.getRawType() != Optional.class && !parameter.hasAnnotation(JsonFlag.class))
           : super.hasRequiredMarker(member);
     }
 

@@ -55,7 +55,7 @@ class AuditTrailTest {
         new What(
             "ecs:CopyImage",
             Optional.empty(),
-            Optional.empty(),
+            false,
             Optional.empty(),
             Optional.of("REQUEST"),
             Optional.of("4bf92f3577b34da6a3ce929d0e0e4736"),

@@ -28,7 +28,7 @@ final class TestBackupMessages {
             Optional.of("e".repeat(32)),
             4,
             Optional.of(new UntrustedText("the disk is full")),
-            Optional.empty()),
+            false),
         new AgentMessage.KeyRingSaved(agent, south, "U0xCSw=="));
   }
 

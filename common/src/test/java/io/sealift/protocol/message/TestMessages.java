@@ -6,12 +6,12 @@ import io.sealift.model.AgentId;
 import io.sealift.model.AttemptId;
 import io.sealift.model.ClusterId;
 import io.sealift.model.CopyJobId;
-import io.sealift.model.SealId;
 import io.sealift.model.FailureCode;
 import io.sealift.model.KeyId;
 import io.sealift.model.KeyReference;
 import io.sealift.model.KeyRingId;
 import io.sealift.model.RegionId;
+import io.sealift.model.SealId;
 import io.sealift.model.SnapshotGeometry;
 import io.sealift.model.SnapshotId;
 import io.sealift.model.StoreId;
@@ -176,7 +176,7 @@ final class TestMessages {
         new ReportMessage.ViewEntriesSeen(
             AGENT, SOUTH, List.of(new ReportMessage.ViewEntry("{}", "c2lnbmVk"))),
         new ReportMessage.RevocationsSeen(
-            AGENT, SOUTH, new SignedRevocations("{}", "c2lnbmVk"), Optional.empty()),
+            AGENT, SOUTH, new SignedRevocations("{}", "c2lnbmVk"), false),
         new ReportMessage.ManifestsRead(HEAD, ATTEMPT, AGENT, Optional.of(SNAPSHOT)),
         new ReportMessage.KeyRingChecked(
             AGENT,
@@ -275,7 +275,7 @@ final class TestMessages {
                     Optional.of(new UntrustedText("no answer")),
                     0,
                     Optional.of(65_536L),
-                    Optional.empty()))),
+                    false))),
         new AgentMessage.ViewApplied(
             AGENT,
             SOUTH,

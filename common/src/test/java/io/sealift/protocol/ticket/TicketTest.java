@@ -9,10 +9,10 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.model.AccessRight;
 import io.sealift.model.AccountId;
 import io.sealift.model.CopyJobId;
-import io.sealift.model.SealId;
 import io.sealift.model.ImageId;
 import io.sealift.model.KeyId;
 import io.sealift.model.RegionId;
+import io.sealift.model.SealId;
 import io.sealift.model.SnapshotGeometry;
 import io.sealift.model.SnapshotId;
 import io.sealift.model.TaskId;
@@ -59,7 +59,7 @@ class TicketTest {
               new TransferTicket.PatchBase(
                   new SnapshotId("s-old"), Optional.of(new SnapshotId("s-own")))),
           EXPIRES,
-          Optional.empty());
+          false);
 
   private static final AccessRight ACCESS_KEY = AccessRight.accessKey("ak-1");
   private static final Set<AccessRight> RIGHTS =

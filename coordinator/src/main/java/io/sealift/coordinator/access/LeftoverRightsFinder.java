@@ -107,7 +107,9 @@ final class LeftoverRightsFinder {
             .flatMap(account -> account.accessKeys().stream())
             .filter(StoredAccessKey::isKafkaProducer)
             .filter(key ->
-                Optional.of(key.id()).filter(_ -> key.hasOwnTopic()).equals(producer.accessKeyId()))
+                producer
+                    .accessKeyId()
+                    .equals(key.hasOwnTopic() ? Optional.of(key.id()) : Optional.empty()))
             .findFirst()
             .map(key ->
                 Remedy.of(

@@ -176,7 +176,7 @@ public final class RequestAuditRecorder {
         new What(
             action,
             Optional.of(AuditActivities.of(action) + (isDryRun ? " (dry run)" : "")),
-            Optional.of(true).filter(any -> isStep),
+            isStep,
             Optional.empty(),
             Optional.of(requestId),
             trace.map(TraceParent::traceId),

@@ -210,10 +210,7 @@ final class SiteBackupSynchronizer {
       BooleanSupplier isSafe,
       BackupClockReadings clock) {
     Optional<String> ring =
-        status
-            .report()
-            .filter(last -> last.wantsReceipt().orElse(false))
-            .flatMap(BackupsChecked::keyRing);
+        status.report().filter(BackupsChecked::wantsReceipt).flatMap(BackupsChecked::keyRing);
     if (ring.isEmpty() || !status.isOnline() || !isSafe.getAsBoolean()) {
       receiptTimer.reset();
       return Optional.empty();

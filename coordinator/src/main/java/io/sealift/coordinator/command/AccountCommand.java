@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.sealift.coordinator.state.AccessScope;
 import io.sealift.coordinator.state.Webhook;
 import io.sealift.protocol.api.AccountRole;
+import io.sealift.runtime.json.JsonFlag;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -24,7 +25,7 @@ public sealed interface AccountCommand extends Command {
       Optional<AccessScope> scope,
       Optional<Instant> expiresAt,
       Optional<String> description,
-      Optional<Boolean> kafka)
+      @JsonFlag boolean kafka)
       implements AccountCommand {}
 
   /**

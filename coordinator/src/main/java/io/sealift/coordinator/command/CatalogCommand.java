@@ -3,6 +3,7 @@ package io.sealift.coordinator.command;
 import io.sealift.coordinator.state.ExtendedImageAttributes.Traits;
 import io.sealift.model.ImageId;
 import io.sealift.model.KeyId;
+import io.sealift.runtime.json.JsonFlag;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,10 +30,10 @@ public sealed interface CatalogCommand extends Command {
    * @param force true to delete it in spite of holds
    */
   record DeleteImage(
-      Optional<String> region, String imageId, SnapshotRetention snapshots, Optional<Boolean> force)
+      Optional<String> region, String imageId, SnapshotRetention snapshots, @JsonFlag boolean force)
       implements CatalogCommand {
     public DeleteImage(Optional<String> region, String imageId, SnapshotRetention snapshots) {
-      this(region, imageId, snapshots, Optional.empty());
+      this(region, imageId, snapshots, false);
     }
   }
 

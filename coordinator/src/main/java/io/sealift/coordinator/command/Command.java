@@ -11,6 +11,7 @@ import io.sealift.protocol.api.Refusal;
 import io.sealift.protocol.api.TransferApi.UploadedDisk;
 import io.sealift.protocol.message.CopyRequest;
 import io.sealift.protocol.message.TaskMessage.KeyAction;
+import io.sealift.runtime.json.JsonFlag;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -124,11 +125,11 @@ public sealed interface Command
    * @param enable true if a cancelled deletion enables the key, whatever its former state was
    */
   record ChangeKey(
-      String keyId, KeyAction action, Optional<Integer> deletionDays, Optional<Boolean> enable)
+      String keyId, KeyAction action, Optional<Integer> deletionDays, @JsonFlag boolean enable)
       implements Command {
     /** Creates a command after which a cancelled deletion restores the key's former state. */
     public ChangeKey(String keyId, KeyAction action, Optional<Integer> deletionDays) {
-      this(keyId, action, deletionDays, Optional.empty());
+      this(keyId, action, deletionDays, false);
     }
   }
 
@@ -173,7 +174,7 @@ public sealed interface Command
    * @param enable the names of the suspended rights that work again
    */
   record ConfirmRestore(
-      List<String> except, Optional<Boolean> onlyRegions, Optional<List<String>> enable)
+      List<String> except, @JsonFlag boolean onlyRegions, Optional<List<String>> enable)
       implements Command {
     public ConfirmRestore {
       except = List.copyOf(except);
@@ -181,7 +182,7 @@ public sealed interface Command
 
     /** Creates a confirmation that enables no doubtful right. */
     public ConfirmRestore(List<String> except) {
-      this(except, Optional.empty(), Optional.empty());
+      this(except, false, Optional.empty());
     }
   }
 

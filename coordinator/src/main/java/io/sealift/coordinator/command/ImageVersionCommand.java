@@ -2,6 +2,7 @@ package io.sealift.coordinator.command;
 
 import io.sealift.protocol.api.HostReportApi;
 import io.sealift.protocol.api.VersionApi.RuleChange;
+import io.sealift.runtime.json.JsonFlag;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -39,7 +40,7 @@ public sealed interface ImageVersionCommand extends Command {
       Optional<String> region,
       boolean allVersions,
       CatalogCommand.SnapshotRetention snapshots,
-      Optional<Boolean> force)
+      @JsonFlag boolean force)
       implements ImageVersionCommand {}
 
   /**

@@ -11,7 +11,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Optional;
 
 /**
  * Applies the expiry of access keys to their records. The engine calls it regularly, because no
@@ -35,12 +34,12 @@ record AccessKeyExpiryDecider(DecisionContext context) implements Decider {
     boolean hasExpired =
         key.expiresAt().filter(expiresAt -> !confirmedNow.isBefore(expiresAt)).isPresent();
     // A disabled key was either revoked already, or has passed its records to a successor.
-    if (!key.enabled() || hasExpired == key.expired().isPresent()) {
+    if (!key.enabled() || hasExpired == key.expired()) {
       return key;
     }
     AccessKeyRecords records = new AccessKeyRecords(state(), account, key.id());
     // An expired key works again only if the clock was wrong, and has been set back.
     apply(hasExpired ? records.expire() : records.reinstate());
-    return key.withExpired(hasExpired ? Optional.of(true) : Optional.empty());
+    return key.withExpired(hasExpired);
   }
 }

@@ -69,7 +69,7 @@ record AgentReportDecider(DecisionContext context) implements Decider {
           new JournalLossDetector(context).recordHighestNumber(seen);
       case ReportMessage.RevocationsSeen seen ->
           new LostRevocationRestorer(context, seen.region())
-              .restoreFrom(seen.revocations(), seen.outdated().orElse(false));
+              .restoreFrom(seen.revocations(), seen.outdated());
       case ReportMessage.ViewEntriesSeen seen ->
           seen.entries()
               .forEach(entry ->

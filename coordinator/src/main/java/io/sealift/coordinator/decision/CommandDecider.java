@@ -115,8 +115,9 @@ record CommandDecider(DecisionContext context) implements Decider {
           new ConsequenceDecider(context, start, message.account(), message.command())
               .review(conditions);
       consequences =
-          Optional.of(listed)
-              .filter(_ -> message.conditions().isPresent() || !listed.consequences().isEmpty());
+          message.conditions().isPresent() || !listed.consequences().isEmpty()
+              ? Optional.of(listed)
+              : Optional.empty();
       if (conditions
           .consequences()
           .filter(seen -> !seen.equals(listed.consequencesDigest()))
@@ -141,7 +142,7 @@ record CommandDecider(DecisionContext context) implements Decider {
     if (state()
         .accessKeys()
         .find(accessKeyId)
-        .filter(key -> !key.enabled() || key.expired().isPresent())
+        .filter(key -> !key.enabled() || key.expired())
         .isPresent()) {
       throw RefusedException.notPermitted(
           "authorization", "this access key is disabled, or has expired");

@@ -184,10 +184,9 @@ final class AgentAddressPublisher implements RecordHandler {
         if (hasSeenAllAgents || seen.contains(name) || agents.isRemoved(name.region())) {
           publish(
               name,
-              agents
-                  .find(name)
-                  .filter(any -> broadcast.contains(name.region()))
-                  .flatMap(registration -> address(registration, now)),
+              broadcast.contains(name.region())
+                  ? agents.find(name).flatMap(registration -> address(registration, now))
+                  : Optional.empty(),
               now);
         }
       }

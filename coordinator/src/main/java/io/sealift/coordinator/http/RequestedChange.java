@@ -6,6 +6,7 @@ import io.sealift.coordinator.decision.consequence.ConsequenceDecider;
 import io.sealift.coordinator.state.CommandOutcome;
 import io.sealift.protocol.api.ConsequenceList;
 import io.sealift.protocol.api.RefusedException;
+import io.sealift.runtime.json.JsonFlag;
 import io.sealift.runtime.json.StrictJson;
 import java.util.HashMap;
 import java.util.List;
@@ -32,7 +33,7 @@ public final class RequestedChange {
   private volatile ConsequenceList listed = ConsequenceDecider.summarize(List.of());
   private volatile boolean needsDigest;
 
-  private record Parameters(Optional<Boolean> dryRun, Optional<String> consequences) {}
+  private record Parameters(@JsonFlag boolean dryRun, Optional<String> consequences) {}
 
   /**
    * Ends a dry run as soon as the engine has answered, so that its endpoint does nothing further.
@@ -64,7 +65,7 @@ public final class RequestedChange {
             .map(RequestedChange::revision)
             .toList();
     return new RequestedChange(
-        new Conditions(parameters.dryRun().orElse(false), revisions, parameters.consequences()));
+        new Conditions(parameters.dryRun(), revisions, parameters.consequences()));
   }
 
   private static String revision(String entityTag) {

@@ -118,8 +118,8 @@ public record RestCall(
    *
    * @throws RefusedException with {@code NOT_ADMINISTRATOR} if the caller lacks the right
    */
-  public void requireListAccess(Optional<Boolean> allAccounts) {
-    if (allAccounts.orElse(false)) {
+  public void requireListAccess(boolean allAccounts) {
+    if (allAccounts) {
       requireAdministrator();
     }
   }

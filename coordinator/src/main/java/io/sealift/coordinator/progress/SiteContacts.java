@@ -210,8 +210,9 @@ public final class SiteContacts {
                     .plus(registration.heartbeatTimeout())
                     .plus(AgentMessage.RECONNECT_GRACE)))
         .or(() ->
-            Optional.ofNullable(restored.get(region))
-                .filter(any -> agents.lastHeard(region).isEmpty()));
+            agents.lastHeard(region).isEmpty()
+                ? Optional.ofNullable(restored.get(region))
+                : Optional.empty());
   }
 
   private static boolean isWithin(Duration limit, Instant first, Instant second) {

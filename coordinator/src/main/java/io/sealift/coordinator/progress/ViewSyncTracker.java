@@ -260,11 +260,11 @@ public final class ViewSyncTracker {
                     report.controlEndpoint(),
                     report.publicKey(),
                     report.others(),
-                    tunnel(report, now).map(name -> true),
+                    tunnel(report, now).isPresent(),
                     tunnel(report, now)))
             .toList(),
         behind(region, now).map(SiteLag::reason),
-        isAwaited(region, now) || isComputing ? Optional.of(true) : Optional.empty());
+        isAwaited(region, now) || isComputing);
   }
 
   /**

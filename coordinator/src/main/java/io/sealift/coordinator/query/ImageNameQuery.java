@@ -8,6 +8,7 @@ import io.sealift.coordinator.state.cluster.ImageVersions;
 import io.sealift.coordinator.state.index.ImageIndex.Relation;
 import io.sealift.model.AccountId;
 import io.sealift.protocol.api.ImageStatus;
+import io.sealift.runtime.json.JsonFlag;
 import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.List;
@@ -35,7 +36,7 @@ public record ImageNameQuery(
     Optional<Relation> owner,
     Optional<Integer> versions,
     Optional<Integer> version,
-    Optional<Boolean> allAccounts,
+    @JsonFlag boolean allAccounts,
     @JsonUnwrapped PageRequest page) {
 
   private static final int MAX_VERSIONS = 100_000;
@@ -54,19 +55,19 @@ public record ImageNameQuery(
    * owner when listing all accounts, and otherwise the caller.
    */
   AccountId viewer(AccountId caller, ImageNameId nameId) {
-    return allAccounts.orElse(false) ? nameId.account() : caller;
+    return allAccounts ? nameId.account() : caller;
   }
 
   private List<ImageNameId> unfiltered(ClusterState state, AccountId account) {
     boolean wantsOwn = owner.orElse(Relation.OWN) == Relation.OWN;
-    if (!allAccounts.orElse(false)) {
+    if (!allAccounts) {
       return wantsOwn ? state.names().of(account) : shared(state, account);
     }
     Stream<AccountId> others =
         state.all(Account.class, Account.KIND).stream()
             .map(Account::accountId)
             .filter(accountId -> !accountId.equals(account));
-    return Stream.concat(Stream.of(account).filter(any -> wantsOwn), others)
+    return (wantsOwn ? Stream.concat(Stream.of(account), others) : others)
         .flatMap(accountId -> state.names().of(accountId).stream())
         .toList();
   }

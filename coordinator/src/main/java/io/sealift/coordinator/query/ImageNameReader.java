@@ -113,8 +113,9 @@ public record ImageNameReader(CatalogReader catalog, JobReader jobs, CatalogPoli
                 RetainedVersions.of(versions, replicationRule)));
     Optional<Version> latest = versions.latest();
     Optional<Revisions> revisions =
-        Optional.of(new Revisions(versions.state()))
-            .filter(_ -> versions.viewer().equals(versions.id().account()));
+        versions.viewer().equals(versions.id().account())
+            ? Optional.of(new Revisions(versions.state()))
+            : Optional.empty();
     return new NameJson(
         versions.id().name(),
         versions.id().account(),
@@ -365,7 +366,7 @@ public record ImageNameReader(CatalogReader catalog, JobReader jobs, CatalogPoli
         imageJson.keyName(),
         reason,
         paused.map(ImageNameReader::resume).or(() -> blocked.flatMap(Blocked::remedy)),
-        paused.map(target -> true),
+        paused.isPresent(),
         total,
         total.isPresent() && isKnown ? Optional.of(transferredBytes) : Optional.empty(),
         total.map(

@@ -67,6 +67,6 @@ public record JobLookup(
     return state.all(CopyJob.class, CopyJob.KIND).stream()
         .findFirst()
         .flatMap(job -> jobs.job(state, account, job.jobId(), now))
-        .map(job -> job.withArchived(Optional.of(true)).withDigest(archived.digest()));
+        .map(job -> job.withArchived(true).withDigest(archived.digest()));
   }
 }

@@ -8,6 +8,7 @@ import io.sealift.coordinator.state.index.MergedList;
 import io.sealift.model.AccountId;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.api.JobState;
+import io.sealift.runtime.json.JsonFlag;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -32,9 +33,9 @@ public record JobQuery(
     Optional<TextSearch> search,
     Optional<String> name,
     Optional<Integer> version,
-    Optional<Boolean> byVersion,
+    @JsonFlag boolean byVersion,
     Optional<AccountId> account,
-    Optional<Boolean> allAccounts,
+    @JsonFlag boolean allAccounts,
     @JsonUnwrapped PageRequest page) {
   /** The state to filter jobs by. {@code ARCHIVED} selects archived jobs. */
   public enum State {
@@ -48,7 +49,7 @@ public record JobQuery(
   }
 
   public JobQuery {
-    if (allAccounts.orElse(false) && (account.isPresent() || isArchive(state))) {
+    if (allAccounts && (account.isPresent() || isArchive(state))) {
       throw new IllegalArgumentException(
           "allAccounts: cannot be used with an account, or for archived jobs");
     }
@@ -56,7 +57,7 @@ public record JobQuery(
       throw new IllegalArgumentException(
           "state: ARCHIVED cannot be used with a region or a search");
     }
-    if (isArchive(state) && (name.isPresent() || byVersion.orElse(false))) {
+    if (isArchive(state) && (name.isPresent() || byVersion)) {
       throw new IllegalArgumentException("state: ARCHIVED cannot be used with a name or byVersion");
     }
     if (version.isPresent() && name.isEmpty()) {
@@ -73,7 +74,7 @@ public record JobQuery(
    * that the caller may see them.
    */
   public Optional<AccountId> owner(AccountId caller) {
-    return allAccounts.orElse(false) ? Optional.empty() : Optional.of(account.orElse(caller));
+    return allAccounts ? Optional.empty() : Optional.of(account.orElse(caller));
   }
 
   boolean wantsPaused() {
@@ -85,7 +86,7 @@ public record JobQuery(
    * selected. A running version then has the same progress in every list.
    */
   boolean wantsWholeVersions() {
-    return byVersion.orElse(false) && state.equals(Optional.of(State.RUNNING));
+    return byVersion && state.equals(Optional.of(State.RUNNING));
   }
 
   boolean wantsArchive() {
@@ -97,7 +98,7 @@ public record JobQuery(
     return region.isPresent()
         || search.isPresent()
         || name.isPresent()
-        || byVersion.orElse(false)
+        || byVersion
         || wantsPaused();
   }
 

@@ -81,7 +81,7 @@ public final class JobReader {
       matching = filter(reader, matching, query);
     }
     List<List<CopyJob>> entries =
-        query.byVersion().orElse(false)
+        query.byVersion()
             ? VersionJobs.group(matching).stream()
                 .filter(jobs -> jobs.stream().anyMatch(job -> query.wantsState(job.state())))
                 .toList()
@@ -163,8 +163,8 @@ public final class JobReader {
         job.account(),
         job.kind(),
         job.state(),
-        isPaused(state, job) ? Optional.of(true) : Optional.empty(),
-        isRestartable(state, job) ? Optional.of(true) : Optional.empty(),
+        isPaused(state, job),
+        isRestartable(state, job),
         version.map(id -> id.nameId().name()),
         version.map(VersionId::number),
         job.digest(state),
@@ -174,7 +174,7 @@ public final class JobReader {
         job.maxBytesPerSecond(),
         job.createdAt(),
         job.finishedAt(),
-        Optional.empty(),
+        false,
         state.targets(job).stream().map(target -> json(state, target, now)).toList(),
         Optional.empty(),
         job.accessKeyId());
@@ -223,7 +223,7 @@ public final class JobReader {
         targetProgress.bytesDone(),
         transferred(state, target),
         targetProgress.bytesPerSecond(),
-        targetProgress.etaSeconds().filter(any -> waitingReason.isEmpty()),
+        waitingReason.isEmpty() ? targetProgress.etaSeconds() : Optional.empty(),
         target.state() instanceof TargetState.Waiting && target.awaitedHub().isEmpty()
             ? queuePosition(state, target.id(), now)
             : Optional.empty(),

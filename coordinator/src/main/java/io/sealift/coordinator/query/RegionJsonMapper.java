@@ -177,7 +177,7 @@ public final class RegionJsonMapper {
         probe.flatMap(LinkProbeResult::problem).map(reason -> reason.attributedTo(target)),
         successfulProbe.map(LinkProbeResult::roundTripMicros),
         successfulProbe.flatMap(LinkProbeResult::bytesPerSecond),
-        successfulProbe.flatMap(LinkProbeResult::tunnel));
+        successfulProbe.filter(LinkProbeResult::tunnel).isPresent());
   }
 
   static ScrubJson scrub(ClusterState state, RegionId region) {

@@ -76,10 +76,7 @@ record VersionJobs(List<CopyJob> jobs) {
         .name(newest.imageVersion().map(id -> id.nameId().name()))
         .version(newest.imageVersion().map(VersionId::number))
         .state(running.isEmpty() ? combinedState : JobState.RUNNING)
-        .paused(
-            !running.isEmpty() && running.stream().allMatch(VersionJobs::isPaused)
-                ? Optional.of(true)
-                : Optional.empty())
+        .paused(!running.isEmpty() && running.stream().allMatch(VersionJobs::isPaused))
         .createdAt(newest.createdAt())
         .targets(
             unavailableTargets.stream()

@@ -4,6 +4,7 @@ import io.sealift.model.AccessRight;
 import io.sealift.model.AccountId;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.api.AccountRole;
+import io.sealift.runtime.json.JsonFlag;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Instant;
 import java.util.List;
@@ -96,8 +97,8 @@ public record Account(
       Optional<Instant> expiresAt,
       Optional<String> description,
       Optional<RegionId> joinedRegion,
-      Optional<Boolean> kafka,
-      Optional<Boolean> expired,
+      @JsonFlag boolean kafka,
+      @JsonFlag boolean expired,
       Optional<Long> generation,
       Optional<Instant> disabledAt)
       implements AccountStoredAccessKeyBuilder.With {
@@ -106,7 +107,7 @@ public record Account(
      * also applies to its journals, backups and commands.
      */
     public StoredAccessKey {
-      if (kafka.orElse(false) && scope.isEmpty()) {
+      if (kafka && scope.isEmpty()) {
         scope = Optional.of(AccessScope.ALL_COPIES);
       }
     }
@@ -130,8 +131,8 @@ public record Account(
           expiresAt,
           description,
           Optional.empty(),
-          Optional.empty(),
-          Optional.empty(),
+          false,
+          false,
           Optional.empty(),
           Optional.empty());
     }
@@ -156,7 +157,7 @@ public record Account(
 
     /** Whether this key has a producer's certificate for Kafka. */
     public boolean isKafkaProducer() {
-      return kafka.orElse(false);
+      return kafka;
     }
 
     /**

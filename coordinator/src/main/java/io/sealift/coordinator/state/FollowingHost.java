@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonTypeName;
 import io.sealift.model.AccountId;
 import io.sealift.protocol.api.HostReportApi.HostReport;
 import io.sealift.protocol.api.Remedy;
+import io.sealift.runtime.json.JsonFlag;
 import io.sealift.runtime.json.StrictJson;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Duration;
@@ -30,7 +31,7 @@ public record FollowingHost(
     AccountId account,
     HostReport report,
     Instant heardAt,
-    Optional<Boolean> watched,
+    @JsonFlag boolean watched,
     Optional<String> accessKeyId)
     implements Entity, FollowingHostBuilder.With {
   public static final String KIND = "follower/";
@@ -42,11 +43,11 @@ public record FollowingHost(
   public static final Duration SILENCE_TIMEOUT = Duration.ofHours(3);
 
   public FollowingHost(ImageNameId nameId, AccountId account, HostReport report, Instant heardAt) {
-    this(nameId, account, report, heardAt, Optional.empty(), Optional.empty());
+    this(nameId, account, report, heardAt, false, Optional.empty());
   }
 
   public FollowingHost reportedAt(Instant at, boolean keepsReporting) {
-    return withHeardAt(at).withWatched(keepsReporting ? Optional.of(true) : Optional.empty());
+    return withHeardAt(at).withWatched(keepsReporting);
   }
 
   /** Whether this access key has sent the report, or has inherited it. */
@@ -55,7 +56,7 @@ public record FollowingHost(
   }
 
   public boolean keepsReporting() {
-    return watched.orElse(false);
+    return watched;
   }
 
   @Override

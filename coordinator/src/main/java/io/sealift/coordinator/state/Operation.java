@@ -12,6 +12,7 @@ import io.sealift.protocol.api.OperationState;
 import io.sealift.protocol.message.KeyDescription;
 import io.sealift.protocol.message.KeyState;
 import io.sealift.protocol.message.TaskMessage.KeyAction;
+import io.sealift.runtime.json.JsonFlag;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Instant;
 import java.util.List;
@@ -119,7 +120,7 @@ public record Operation(
       String description,
       Optional<Integer> deletionDays,
       Optional<Long> rotationSeconds,
-      Optional<Boolean> enable)
+      @JsonFlag boolean enable)
       implements Kind {
     public KeyChange(
         KeyAction action,
@@ -127,7 +128,7 @@ public record Operation(
         String description,
         Optional<Integer> deletionDays,
         Optional<Long> rotationSeconds) {
-      this(action, keyId, description, deletionDays, rotationSeconds, Optional.empty());
+      this(action, keyId, description, deletionDays, rotationSeconds, false);
     }
 
     /** Returns the state that an existing key will have once its region has made this change. */
@@ -137,7 +138,7 @@ public record Operation(
         case DISABLE -> KeyState.DISABLED;
         case SCHEDULE_DELETION -> KeyState.PENDING_DELETION;
         case CANCEL_DELETION ->
-            enable.orElse(false) && key.state() == KeyState.PENDING_DELETION
+            enable && key.state() == KeyState.PENDING_DELETION
                 ? KeyState.ENABLED
                 : key.stateWithoutDeletion();
         case ROTATE, SET_ROTATION, DESCRIBE -> key.state();

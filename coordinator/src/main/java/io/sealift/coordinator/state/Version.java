@@ -5,6 +5,7 @@ import io.sealift.model.CopyJobId;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.api.ImportedFrom;
 import io.sealift.protocol.publisher.PublisherSignature;
+import io.sealift.runtime.json.JsonFlag;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Instant;
 import java.util.Collections;
@@ -48,7 +49,7 @@ public record Version(
     Optional<Instant> readyAt,
     Optional<Instant> pilotSince,
     Optional<Recovery> recovery,
-    Optional<Boolean> held)
+    @JsonFlag boolean held)
     implements Entity, VersionBuilder.With {
 
   public static final String KIND = "version/";
@@ -148,7 +149,7 @@ public record Version(
 
   /** Whether only a person may release this version, and not even a pilot's test. */
   public boolean isHeld() {
-    return held.orElse(false);
+    return held;
   }
 
   /** Whether decisions may rest on the import of this version; see {@link Importer#trusted}. */

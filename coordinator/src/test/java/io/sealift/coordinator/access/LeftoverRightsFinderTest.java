@@ -34,7 +34,7 @@ class LeftoverRightsFinderTest {
   private final ClusterState state = TestRegions.state();
   private final StoredAccessKey key =
       new StoredAccessKey(AccessKey.random(new RandomIdSource()).id(), "sealed", true)
-          .withKafka(Optional.of(true));
+          .withKafka(true);
 
   /** Returns the next command for each problem, while Kafka grants this role. */
   private List<String> steps(String role, boolean isFromAcls) {

@@ -29,7 +29,7 @@ class ProducerAclReconcilerTest {
   private final ClusterState state = TestRegions.state();
   private final StoredAccessKey key =
       new StoredAccessKey(AccessKey.random(new RandomIdSource()).id(), "sealed", true)
-          .withKafka(Optional.of(true));
+          .withKafka(true);
 
   private AccountKafkaAccess wanted(StoredAccessKey... keys) {
     Account account = new Account(ALICE, AccountRole.OPERATOR, List.of(keys), NOW);
@@ -56,7 +56,7 @@ class ProducerAclReconcilerTest {
   void anAccountGetsEventsUntilItsLastProducerIsDeleted() {
     assertThat(wanted(key.withEnabled(false)).topics(Topics.DEFAULT))
         .contains("sealift.job-events.alice");
-    assertThat(wanted(key.withKafka(Optional.empty())).topics(Topics.DEFAULT)).isEmpty();
+    assertThat(wanted(key.withKafka(false)).topics(Topics.DEFAULT)).isEmpty();
   }
 
   @Test

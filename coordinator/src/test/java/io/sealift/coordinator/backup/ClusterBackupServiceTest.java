@@ -412,7 +412,7 @@ class ClusterBackupServiceTest {
   void aSiteThatAsksGetsAReceiptOnlyForAKeyRingThatAnotherMachineHas() throws Exception {
     new SecretRecoveryKeyFile(new CoordinatorDataDirectory(home)).replace(key);
     assertThat(branch.receipts).isEmpty();
-    branch.wantsReceipt = Optional.of(true);
+    branch.wantsReceipt = true;
     branch.changes = 7;
 
     rounds(1);
@@ -424,7 +424,7 @@ class ClusterBackupServiceTest {
   @Test
   void aSiteGetsNoReceiptWhileTheRecoveryKeyMayBeLost() throws Exception {
     PublicRecoveryKeyFile.of(key).write(new CoordinatorDataDirectory(home));
-    branch.wantsReceipt = Optional.of(true);
+    branch.wantsReceipt = true;
     rounds(12);
     assertThat(branch.receipts).isEmpty();
 
@@ -437,7 +437,7 @@ class ClusterBackupServiceTest {
   @Test
   void aSingleMachineGetsNoReceiptForItsKeyRing() throws Exception {
     branch.bootId = BootId.CURRENT;
-    branch.wantsReceipt = Optional.of(true);
+    branch.wantsReceipt = true;
     checkRecoveryKey();
 
     rounds(12);
@@ -449,7 +449,7 @@ class ClusterBackupServiceTest {
   void theHeadOfficeGetsItsReceiptOnlyAfterTheCheckOfTheRecoveryKey() throws Exception {
     FakeBranch office = new FakeBranch(new RegionId("north"));
     office.bootId = BootId.CURRENT;
-    office.wantsReceipt = Optional.of(true);
+    office.wantsReceipt = true;
     put(Region.configured(office.region));
     replica.read(office::records).forEach(this::put);
     for (int round = 0; round < 12; round++) {

@@ -32,7 +32,7 @@ public final class FakeBranch {
   String bootId = "b".repeat(32);
   Optional<String> pin = Optional.empty();
   Optional<AgentMessage.HeldBackup> held = Optional.empty();
-  Optional<Boolean> wantsReceipt = Optional.empty();
+  boolean wantsReceipt;
   final List<String> receipts = new ArrayList<>();
   long receivedBytes;
   int receivedBackups;

@@ -30,11 +30,11 @@ import io.sealift.model.AccountId;
 import io.sealift.model.AgentId;
 import io.sealift.model.AttemptId;
 import io.sealift.model.CopyJobId;
-import io.sealift.model.SealId;
 import io.sealift.model.FailureCode;
 import io.sealift.model.IdSource;
 import io.sealift.model.KeyId;
 import io.sealift.model.RegionId;
+import io.sealift.model.SealId;
 import io.sealift.model.SnapshotId;
 import io.sealift.model.TaskId;
 import io.sealift.protocol.api.ImportRequest;
@@ -297,9 +297,7 @@ public final class FakeRegions {
 
   PreparedSnapshot prepared(SnapshotId id) {
     return new PreparedSnapshot(
-        id,
-        new SealId(SealId.PREFIX + next()),
-        new WrappedKey(new KeyId("key-1"), 1, "wrapped"));
+        id, new SealId(SealId.PREFIX + next()), new WrappedKey(new KeyId("key-1"), 1, "wrapped"));
   }
 
   public SegmentReceipt receipt(int segment, AttemptId attempt, long plainBytes) {
@@ -388,7 +386,7 @@ public final class FakeRegions {
     Optional<String> id = Optional.of(image.imageId().value());
     List<CopyTargetRequest> to = List.of(targets);
     return new CopyRequest(
-        token, region, id, empty(), to, Optional.of(priority), rate, empty(), empty());
+        token, region, id, empty(), to, Optional.of(priority), rate, Optional.empty(), empty());
   }
 
   /** A copy with segments that can be dispatched. */

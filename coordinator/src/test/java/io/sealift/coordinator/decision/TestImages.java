@@ -128,7 +128,7 @@ public final class TestImages {
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),
-        Optional.empty(),
+        false,
         Optional.empty());
   }
 }

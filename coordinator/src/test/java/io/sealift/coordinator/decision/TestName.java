@@ -161,7 +161,7 @@ public final class TestName {
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),
-        empty(),
+        false,
         Optional.empty());
   }
 
@@ -216,7 +216,7 @@ public final class TestName {
         region.map(RegionId::value),
         allVersions,
         CatalogCommand.SnapshotRetention.DELETE,
-        Optional.empty());
+        false);
   }
 
   public CopyRequest copy(String image, CopyTargetRequest target) {
@@ -228,7 +228,7 @@ public final class TestName {
         List.of(target),
         empty(),
         empty(),
-        empty(),
+        Optional.empty(),
         empty());
   }
 

@@ -132,19 +132,19 @@ public final class TestRule {
             Optional.of(List.copyOf(targets)).filter(named -> !named.isEmpty()),
             optional,
             keep,
-            empty(),
+            false,
             keepIn,
             maxWait.filter(seconds -> seconds >= 0),
-            maxWait.map(seconds -> seconds < 0),
+            maxWait.orElse(0L) < 0,
             graceSeconds,
             manual,
             transfer,
-            Optional.empty(),
+            false,
             trust,
             add,
             remove,
             pilots,
             releaseAfter,
-            empty()));
+            false));
   }
 }

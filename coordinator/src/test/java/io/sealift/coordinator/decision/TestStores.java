@@ -149,8 +149,7 @@ public final class TestStores {
     revocations
         .getOrDefault(head.region(), List.of())
         .forEach(list ->
-            reports.add(
-                new ReportMessage.RevocationsSeen(AGENT, head.region(), list, Optional.empty())));
+            reports.add(new ReportMessage.RevocationsSeen(AGENT, head.region(), list, false)));
     reports.add(new ReportMessage.ManifestsRead(head, attempt, AGENT, last));
     return reports;
   }
@@ -185,7 +184,7 @@ public final class TestStores {
                     Optional.empty(),
                     Optional.empty(),
                     Optional.empty(),
-                    Optional.empty(),
+                    false,
                     Optional.empty())));
     work();
     TargetCopy target = cluster.target(job, FakeRegions.NORTH);
@@ -247,7 +246,6 @@ public final class TestStores {
 
   /** Returns a confirmation that enables all suspended rights but these. */
   public static Command.ConfirmRestore enablingAll(String... except) {
-    return new Command.ConfirmRestore(
-        List.of(except), Optional.empty(), Optional.of(List.of("all")));
+    return new Command.ConfirmRestore(List.of(except), false, Optional.of(List.of("all")));
   }
 }

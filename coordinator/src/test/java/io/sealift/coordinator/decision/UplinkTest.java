@@ -64,7 +64,7 @@ class UplinkTest {
     return cluster
         .all(TaskMessage.CopySegment.class)
         .map(cluster::ticketOf)
-        .filter(ticket -> ticket.background().orElse(false))
+        .filter(ticket -> ticket.background())
         .map(TransferTicket.Pull::target)
         .toList();
   }

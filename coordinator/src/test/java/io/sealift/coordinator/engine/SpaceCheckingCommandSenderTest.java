@@ -44,7 +44,7 @@ class SpaceCheckingCommandSenderTest {
               Optional.empty(),
               Optional.empty(),
               Optional.empty(),
-              Optional.empty(),
+              false,
               Optional.empty()));
   private static final Command DELETION =
       new DeleteImage(Optional.empty(), "m-1", SnapshotRetention.DELETE);

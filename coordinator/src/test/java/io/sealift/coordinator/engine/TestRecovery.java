@@ -227,8 +227,8 @@ final class TestRecovery {
                     Optional.of(TestEntities.AT),
                     Optional.of("pve1"),
                     Optional.of(new RegionId("south")),
-                    Optional.empty(),
-                    Optional.empty(),
+                    false,
+                    false,
                     Optional.empty(),
                     Optional.empty())),
             TestEntities.AT));

@@ -135,6 +135,6 @@ final class TestVersions {
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),
-            Optional.empty()));
+            false));
   }
 }

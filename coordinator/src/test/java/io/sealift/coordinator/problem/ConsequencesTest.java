@@ -63,7 +63,7 @@ final class ConsequencesTest extends ProblemsFixture {
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),
-            Optional.empty()));
+            false));
   }
 
   private void offline(RegionId region, RegionId... others) {

@@ -33,11 +33,11 @@ import io.sealift.coordinator.state.TargetState;
 import io.sealift.coordinator.state.Version;
 import io.sealift.model.AgentId;
 import io.sealift.model.ClusterId;
-import io.sealift.model.SealId;
 import io.sealift.model.FailureCode;
 import io.sealift.model.KeyReference;
 import io.sealift.model.KeyRingId;
 import io.sealift.model.RegionId;
+import io.sealift.model.SealId;
 import io.sealift.model.SnapshotId;
 import io.sealift.model.StoreId;
 import io.sealift.protocol.api.BandwidthCalendar;
@@ -176,7 +176,7 @@ final class ProblemsTest extends ProblemsFixture {
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),
-            Optional.empty()));
+            false));
     assertThat(listed(ALICE_KEY)).isEmpty();
     var off = new BandwidthCalendar(Optional.of(0L), List.of(), "UTC");
     api.cluster.put(new RegionSettings(WEST, empty(), off, empty(), Optional.empty()));
@@ -451,7 +451,7 @@ final class ProblemsTest extends ProblemsFixture {
             problem.map(UntrustedText::new),
             0,
             empty(),
-            Optional.empty());
+            false);
     api.agents
         .links()
         .onAgentMessage(

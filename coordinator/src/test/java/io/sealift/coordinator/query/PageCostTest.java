@@ -140,7 +140,7 @@ class PageCostTest {
   @Test
   void aPageOfJobsCostsNoMoreAmongMany() {
     JobQuery query =
-        new JobQuery(empty(), empty(), empty(), empty(), empty(), empty(), empty(), empty(), PAGE);
+        new JobQuery(empty(), empty(), empty(), empty(), empty(), false, empty(), false, PAGE);
 
     assertThat(cheap(() -> jobs.jobs(new TestStateReader(state), ALICE, query, NOON), MANY))
         .extracting(job -> job.jobId().value())
@@ -156,9 +156,9 @@ class PageCostTest {
             empty(),
             empty(),
             empty(),
+            false,
             empty(),
-            empty(),
-            empty(),
+            false,
             PAGE);
 
     assertThat(cheap(() -> jobs.jobs(new TestStateReader(state), ALICE, query, NOON), MANY / 2))
@@ -167,8 +167,7 @@ class PageCostTest {
   }
 
   private static JobQuery byVersion(Optional<String> name) {
-    return new JobQuery(
-        empty(), empty(), empty(), name, empty(), Optional.of(true), empty(), empty(), PAGE);
+    return new JobQuery(empty(), empty(), empty(), name, empty(), true, empty(), false, PAGE);
   }
 
   @Test

@@ -381,7 +381,7 @@ class SiteViewTest {
                                 new AccessScope(
                                     KeyPermission.SEED, List.of(SOUTH), List.of("web")))),
                     key("copies", SOUTH).withScope(Optional.of(AccessScope.ALL_COPIES)),
-                    key("produces", SOUTH).withScope(Optional.empty()).withKafka(Optional.of(true)),
+                    key("produces", SOUTH).withScope(Optional.empty()).withKafka(true),
                     key("off", SOUTH).withEnabled(false))));
     publish();
 

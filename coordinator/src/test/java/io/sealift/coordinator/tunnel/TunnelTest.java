@@ -264,7 +264,7 @@ class TunnelTest {
         new AccountId("shop"),
         AccountRole.ADMINISTRATOR,
         new Account.StoredAccessKey(key.id(), api.sealer.seal(key.id(), key.secret()), true)
-            .withKafka(Optional.of(true)));
+            .withKafka(true));
 
     assertRefused(client(TunnelCredentials.of(key)), BLOCK, "this access key may only copy");
   }

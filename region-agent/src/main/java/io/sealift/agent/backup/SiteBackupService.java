@@ -142,7 +142,7 @@ public final class SiteBackupService implements AutoCloseable {
             receiver.receivingId(),
             receiver.receivedBytes(),
             failure.map(UntrustedText::new),
-            copy.isPresent() && wantsReceipt() ? Optional.of(true) : Optional.empty());
+            copy.isPresent() && wantsReceipt());
     if (isPeriodicReport || saved.isPresent() || !report.equals(lastReport)) {
       reporter.accept(report);
       lastReport = report;

@@ -236,7 +236,7 @@ public final class MonitoredKms implements Kms {
             new What(
                 "key:" + usage.action(),
                 Optional.empty(),
-                Optional.empty(),
+                false,
                 Optional.of(auditContext.purpose()),
                 Optional.empty(),
                 auditContext.trace().map(TraceParent::traceId),

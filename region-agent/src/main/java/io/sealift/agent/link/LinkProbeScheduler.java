@@ -197,7 +197,7 @@ public final class LinkProbeScheduler implements AutoCloseable {
         && link.certificateSha256().equals(other.certificateSha256())
         && link.address().equals(other.address())
         && link.problem().equals(other.problem())
-        && link.tunnel().equals(other.tunnel())
+        && link.tunnel() == other.tunnel()
         && Math.max(rate, otherRate) <= RATE_CHANGE_FACTOR * Math.min(rate, otherRate);
   }
 

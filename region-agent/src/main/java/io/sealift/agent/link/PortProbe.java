@@ -53,7 +53,7 @@ public record PortProbe(Function<AgentRegistered, AgentDialers> dialers) {
           agent,
           agent.blockEndpoint(),
           fault,
-          Optional.of(connection).filter(ignored -> fault.isEmpty()));
+          fault.isEmpty() ? Optional.of(connection) : Optional.empty());
     } catch (IOException e) {
       return result(
           agent,
@@ -102,6 +102,6 @@ public record PortProbe(Function<AgentRegistered, AgentDialers> dialers) {
             new UntrustedText(pathFault.isHidden() ? pathFault.toString() : pathFault.finding())),
         TimeUnit.NANOSECONDS.toMicros(open.map(DialedConnection::roundTripNanos).orElse(0L)),
         Optional.empty(),
-        open.flatMap(connection -> connection.route().tunnel()).map(ignored -> true));
+        open.flatMap(connection -> connection.route().tunnel()).isPresent());
   }
 }

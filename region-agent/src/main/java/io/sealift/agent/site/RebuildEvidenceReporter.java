@@ -54,11 +54,7 @@ public record RebuildEvidenceReporter(Reporter delegate, HostAuthorizer authoriz
       ReportMessage.ManifestsRead head, SignedRevocations list, boolean isIncomplete)
       throws ReportFailedException {
     delegate.publish(
-        new ReportMessage.RevocationsSeen(
-            head.agentId(),
-            head.region(),
-            list,
-            isIncomplete ? Optional.of(true) : Optional.empty()));
+        new ReportMessage.RevocationsSeen(head.agentId(), head.region(), list, isIncomplete));
   }
 
   private void publishViewEntries(ReportMessage.ManifestPage page) throws ReportFailedException {

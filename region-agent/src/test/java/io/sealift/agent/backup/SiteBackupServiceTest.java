@@ -118,12 +118,12 @@ class SiteBackupServiceTest {
     AtomicFile.writePrivate(password, "newer\n" + known);
     var waiting = (AgentMessage.BackupsChecked) lastAfter(new SiteMessage.BackupWanted(keys, hash));
     assertThat(receipt).as("a backup without the first password").isEmptyFile();
-    assertThat(waiting.wantsReceipt()).contains(true);
+    assertThat(waiting.wantsReceipt()).isTrue();
 
     AtomicFile.writePrivate(password, known);
     var done = (AgentMessage.BackupsChecked) lastAfter(new SiteMessage.BackupWanted(keys, hash));
     assertThat(receipt).isNotEmptyFile();
-    assertThat(done.wantsReceipt()).isEmpty();
+    assertThat(done.wantsReceipt()).isFalse();
   }
 
   @Test

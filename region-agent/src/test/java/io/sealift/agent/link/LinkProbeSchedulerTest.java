@@ -94,7 +94,7 @@ class LinkProbeSchedulerTest {
                     problem.map(UntrustedText::new),
                     0,
                     Optional.empty(),
-                    Optional.empty());
+                    false);
               },
               Runnable::run,
               isResting));
@@ -189,7 +189,7 @@ class LinkProbeSchedulerTest {
                   problem,
                   probed.size(),
                   Optional.empty(),
-                  Optional.empty());
+                  false);
             },
             Runnable::run,
             false)

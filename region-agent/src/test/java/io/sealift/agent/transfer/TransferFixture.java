@@ -183,7 +183,7 @@ final class TransferFixture implements AutoCloseable {
         SEGMENT + 1,
         Optional.empty(),
         expires,
-        Optional.empty());
+        false);
   }
 
   static BlockClient.RangeRequest wanted(long firstByte, String ticket) {

@@ -63,7 +63,7 @@ public final class AccessKeyRotateCommand extends AccessKeyChangeCommand {
       throw CommandFailure.usage(
           "the old key has an expiry; give one for the new key, as --expires 90d");
     }
-    if (oldKey.kafka().orElse(false) && !producer.isRequested()) {
+    if (oldKey.kafka() && !producer.isRequested()) {
       throw CommandFailure.usage(
           "the old key is for a Kafka producer; name a directory for the new one, as --kafka DIR");
     }

@@ -59,7 +59,7 @@ public final class AccountListCommand extends ClientCommand {
         account,
         key.accessKeyId(),
         key.scope().map(AccessScopeJson::describe).orElse("all rights")
-            + (key.kafka().orElse(false) ? ", with Kafka" : "")
+            + (key.kafka() ? ", with Kafka" : "")
             + (key.enabled() ? "" : " (disabled)"),
         key.expiresAt().map(at -> DisplayText.expiry(at, now)).orElse("never"),
         key.lastUsedAt().map(at -> lastUse(at, now)).orElse("never"),

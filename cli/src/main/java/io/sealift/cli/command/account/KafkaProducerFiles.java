@@ -16,7 +16,6 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -42,13 +41,13 @@ final class KafkaProducerFiles {
 
   /**
    * Returns the {@code kafka} field of the request that creates the access key: true with {@code
-   * --kafka DIR}, and otherwise empty. First checks that DIR is usable, because the coordinator
+   * --kafka DIR}, and otherwise false. First checks that DIR is usable, because the coordinator
    * returns the key's secret only once.
    */
-  Optional<Boolean> request() throws IOException, CommandFailure {
+  boolean request() throws IOException, CommandFailure {
     if (directory == null) {
       loginPrinter.requireWritable();
-      return Optional.empty();
+      return false;
     }
     if (loginPrinter.hasFile()) {
       throw CommandFailure.usage("--kafka and --output: use only one of them");
@@ -64,7 +63,7 @@ final class KafkaProducerFiles {
           "--kafka: %s is no directory that you can write; name another one"
               .formatted(targetDirectory));
     }
-    return Optional.of(true);
+    return true;
   }
 
   /**

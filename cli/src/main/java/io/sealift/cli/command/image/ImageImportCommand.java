@@ -344,7 +344,7 @@ public final class ImageImportCommand extends AbstractJobWatchingCommand {
     ImageJson image = client.call(ImageApi.GET_IMAGE.of(response.imageId().orElseThrow()));
     String version = ImageNames.version(image);
     // A user may have withdrawn the version while its import ran.
-    if (image.withdrawn().orElse(false)) {
+    if (image.withdrawn()) {
       throw CommandFailure.refused(
           "%s is imported, but was withdrawn meanwhile; to allow it again: %s"
               .formatted(version, hints().command("image release", version)));

@@ -57,8 +57,7 @@ final class ImportDiskChecks {
   BootFindings withFirmware(BootFindings declared) {
     return declared
         .withOnlyFirmware(FirmwareDetector.onlyFirmware(inspections))
-        .withBootsBothWays(
-            Optional.of(true).filter(any -> FirmwareDetector.bootsBothWays(inspections.get(0))));
+        .withBootsBothWays(FirmwareDetector.bootsBothWays(inspections.get(0)));
   }
 
   /** Adds the findings that the coordinator compares with the version before. */
@@ -86,7 +85,7 @@ final class ImportDiskChecks {
             .findFirst();
     // The defect is the likely cause of any difference from the version before, so it is named
     // first.
-    ImportRequest uncompared = request.withForce(Optional.of(true));
+    ImportRequest uncompared = request.withForce(true);
     if (flaw.isPresent()
         && client.call(TransferApi.CHECK_IMPORT, uncompared).outcome()
             == ImportAnswer.Outcome.NEW_VERSION) {

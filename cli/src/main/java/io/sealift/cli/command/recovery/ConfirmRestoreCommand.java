@@ -118,7 +118,7 @@ public final class ConfirmRestoreCommand extends ClientCommand {
       throws IOException, InterruptedException {
     List<RegionId> admitted = new ArrayList<>(restore.suspendedRegions());
     if (!admitted.isEmpty()) {
-      client.call(RecoveryApi.CONFIRM_RESTORE, confirmation(Optional.of(true)));
+      client.call(RecoveryApi.CONFIRM_RESTORE, confirmation(true));
       admitted.removeAll(client.call(RecoveryApi.GET_RESTORE).suspendedRegions());
     }
     RestoreJson reported = awaitSites(client, admitted);
@@ -131,10 +131,10 @@ public final class ConfirmRestoreCommand extends ClientCommand {
       commandOutput.line("With the sites' reports, this is the result:");
       effects.print(commandOutput);
     }
-    client.call(RecoveryApi.CONFIRM_RESTORE, confirmation(Optional.empty()));
+    client.call(RecoveryApi.CONFIRM_RESTORE, confirmation(false));
   }
 
-  private Confirmation confirmation(Optional<Boolean> onlyRegions) {
+  private Confirmation confirmation(boolean onlyRegions) {
     return new Confirmation(Optional.of(except), onlyRegions, Optional.of(enable));
   }
 
@@ -154,7 +154,7 @@ public final class ConfirmRestoreCommand extends ClientCommand {
             "confirmed", true,
             "recovered", after.recovered(),
             "stillSuspended", remaining.names()),
-        confirmation(Optional.empty()),
+        confirmation(false),
         siteSync()
             .warnOfLaggingSites(
                 region -> !withdrawn.isEmpty(), "may still honour the withdrawn rights"));

@@ -76,8 +76,7 @@ public final class RebuildCommand extends ClientCommand {
       throw CommandFailure.usage(
           "--adopt needs --region: the entry's region, or for \"all\" each region that you trust");
     }
-    Rebuild request =
-        new Rebuild(Optional.of(dryRun), adopt.isEmpty() ? Optional.empty() : Optional.of(adopt));
+    Rebuild request = new Rebuild(dryRun, adopt.isEmpty() ? Optional.empty() : Optional.of(adopt));
     Map<String, OperationAccepted> startedOperations = new LinkedHashMap<>();
     Map<String, CommandFailure> failures = new LinkedHashMap<>();
     for (String region : selectedRegions(client)) {

@@ -179,9 +179,7 @@ public final class RegionAddCommand extends ClientCommand {
 
   private void replace(ApiClient client, RegionId id)
       throws IOException, InterruptedException, CommandFailure {
-    var request =
-        new RegionApi.Replacement(
-            Optional.of(force), reencryptedRing.map(ReencryptedKeyRing::ringId));
+    var request = new RegionApi.Replacement(force, reencryptedRing.map(ReencryptedKeyRing::ringId));
     OperationJson losses =
         new OperationWaiter(this, client).await(replaceWhenSilent(client, id, request));
     losses.lines().orElse(List.of()).forEach(this::printNote);

@@ -66,7 +66,7 @@ public final class RegionLinkTable {
       return "closed: %s (%s)"
           .formatted(link.address().map(Object::toString).orElse(""), link.problem().get());
     }
-    if (link.tunnel().orElse(false)) {
+    if (link.tunnel()) {
       return "open, through the head office's port";
     }
     return link.roundTripMicros().isPresent() ? "open" : "not probed yet";

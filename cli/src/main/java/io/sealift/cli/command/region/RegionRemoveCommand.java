@@ -12,7 +12,6 @@ import io.sealift.protocol.api.RegionApi.RemovalQuery;
 import io.sealift.protocol.api.RegionApi.RemovedRegion;
 import java.io.IOException;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -48,9 +47,7 @@ public final class RegionRemoveCommand extends ClientCommand {
         commandOutput.line("A hub cannot be removed while regions fetch from it.");
       } else {
         commandOutput.addConsequences(
-            client
-                .dryRun(RegionApi.REMOVE_REGION.of(id), new RemovalQuery(Optional.of(true)))
-                .consequences());
+            client.dryRun(RegionApi.REMOVE_REGION.of(id), new RemovalQuery(true)).consequences());
         commandOutput.takeConsequenceLines().forEach(commandOutput::line);
         if (!force && (!losses.onlyCopies().isEmpty() || losses.offlineLimit())) {
           commandOutput.line("The removal needs --force.");
@@ -59,8 +56,7 @@ public final class RegionRemoveCommand extends ClientCommand {
       commandOutput.result(losses);
       return;
     }
-    RemovedRegion removed =
-        client.call(RegionApi.REMOVE_REGION.of(id), new RemovalQuery(Optional.of(force)));
+    RemovedRegion removed = client.call(RegionApi.REMOVE_REGION.of(id), new RemovalQuery(force));
     commandOutput.result(losses, removed);
     commandOutput.line(
         "Removed region %s. Stop the site's agents when no VM needs them.".formatted(region));

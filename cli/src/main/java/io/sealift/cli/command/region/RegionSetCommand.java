@@ -235,14 +235,14 @@ public final class RegionSetCommand extends ClientCommand {
     return new RegionChange(
         Optional.ofNullable(via),
         parseMaxRate("--max-rate", maxRate),
-        unlimited(maxRate),
+        NONE.equals(maxRate),
         parseWindows("--during", windows),
         Optional.ofNullable(zone),
         Optional.ofNullable(scrubIntervalSeconds),
         Optional.ofNullable(scrubBytesPerSecond),
         Optional.ofNullable(maxOfflineSeconds),
         parseMaxRate("--max-send-rate", maxSendRate),
-        unlimited(maxSendRate),
+        NONE.equals(maxSendRate),
         parseWindows("--send-during", sendWindows));
   }
 
@@ -251,10 +251,6 @@ public final class RegionSetCommand extends ClientCommand {
     return text == null || text.equals(NONE)
         ? Optional.empty()
         : Optional.of(parseRate(option, text));
-  }
-
-  private static Optional<Boolean> unlimited(@Nullable String rate) {
-    return NONE.equals(rate) ? Optional.of(true) : Optional.empty();
   }
 
   private static Optional<List<RateWindow>> parseWindows(String option, List<String> texts)

@@ -62,7 +62,7 @@ final class ApprovalOptions {
     return Optional.ofNullable(releaseAfter).filter(seconds -> seconds != NEVER);
   }
 
-  Optional<Boolean> releaseAfterNever() {
-    return Optional.ofNullable(releaseAfter).map(seconds -> seconds == NEVER);
+  boolean releaseAfterNever() {
+    return releaseAfter != null && releaseAfter == NEVER;
   }
 }

@@ -52,7 +52,7 @@ public final class ImageDeleteCommand extends ClientCommand {
     if (!allVersions && ResourceResolver.Kind.IMAGE.mayBeIdPrefix(image.name())) {
       String id = image.id(client, ResourceResolver.Kind.IMAGE);
       if (id.startsWith(image.name())) {
-        ImageDeletion deletion = new ImageDeletion(flag(keepSnapshots), flag(force));
+        ImageDeletion deletion = new ImageDeletion(keepSnapshots, force);
         if (dryRun.preview(client, commandOutput, ImageApi.DELETE_IMAGE.of(id), deletion)) {
           return;
         }
@@ -68,12 +68,7 @@ public final class ImageDeleteCommand extends ClientCommand {
                 new ResourceResolver(client).image(image.name(), Optional.empty()).image())
             : image.name();
     VersionDeletion deletion =
-        new VersionDeletion(
-            image.name(),
-            image.region(),
-            Optional.of(allVersions),
-            Optional.of(keepSnapshots),
-            flag(force));
+        new VersionDeletion(image.name(), image.region(), allVersions, keepSnapshots, force);
     if (dryRun.preview(client, commandOutput, VersionApi.DELETE_VERSIONS, deletion)) {
       return;
     }
@@ -92,9 +87,5 @@ public final class ImageDeleteCommand extends ClientCommand {
         .warnOfLaggingSites(
             region -> image.region().map(region.value()::equals).orElse(true),
             "still serves the image if it has it");
-  }
-
-  private static Optional<Boolean> flag(boolean isSet) {
-    return isSet ? Optional.of(true) : Optional.empty();
   }
 }

@@ -181,7 +181,7 @@ final class ImageVersionTable {
       return "ok";
     }
     if (copy.state() == ImageStatus.CREATING) {
-      return copy.paused().orElse(false) ? "paused" : copy.progress() + " %";
+      return copy.paused() ? "paused" : copy.progress() + " %";
     }
     return copy.state() == ImageStatus.MISSING ? "waiting" : DisplayText.constant(copy.state());
   }

@@ -91,7 +91,7 @@ record SiteImageListing(SiteImageCatalog catalog, Optional<String> search) {
             image.keyName(),
             image.statusReason(),
             Optional.empty(),
-            Optional.empty(),
+            false,
             Optional.empty(),
             Optional.empty(),
             Optional.of(image.disks().stream().mapToLong(ImageJson.ImageDisk::storedBytes).sum()));

@@ -102,9 +102,7 @@ public class VersionStateCommand extends ClientCommand {
         "%s is %s; %s"
             .formatted(
                 ImageNames.version(image),
-                isReleasePending
-                    ? (image.withdrawn().orElse(false) ? "no longer withdrawn" : "queued")
-                    : outcome,
+                isReleasePending ? (image.withdrawn() ? "no longer withdrawn" : "queued") : outcome,
                 ImageVersionTable.describeLatest(imageName)));
     printConsequences();
   }
@@ -133,8 +131,8 @@ public class VersionStateCommand extends ClientCommand {
     return Map.of();
   }
 
-  private Optional<Boolean> force() {
-    return Optional.of(spec().commandLine().getParseResult().hasMatchedOption("--force"));
+  private boolean force() {
+    return spec().commandLine().getParseResult().hasMatchedOption("--force");
   }
 
   /**

@@ -219,7 +219,7 @@ public final class DiskCreateCommand extends ClientCommand {
     if (key != null) {
       return key;
     }
-    if (image.hasOwnersKey().orElse(false)) {
+    if (image.hasOwnersKey()) {
       throw CommandFailure.refused(
           "--key: the key of this shared image belongs to its owner; choose one of your keys, or"
               + " service, with --key");

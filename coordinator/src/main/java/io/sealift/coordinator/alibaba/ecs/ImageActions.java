@@ -86,7 +86,7 @@ record ImageActions(EcsActionContext context) {
             region,
             call.required("ImageId"),
             SnapshotRetention.KEEP,
-            call.parameters().flag("Force"));
+            call.parameters().flag("Force").orElse(false));
 
     return call.send(command);
   }

@@ -189,9 +189,8 @@ record KeyActions(KmsActionContext context) {
           "The state of the key does not allow the operation.");
     }
     // KMS documents that CancelKeyDeletion enables the key, whatever its former state was.
-    Optional<Boolean> enable = pending ? Optional.of(true) : Optional.empty();
     return context
-        .executeOperation(call, new Command.ChangeKey(key.keyId().value(), action, days, enable))
+        .executeOperation(call, new Command.ChangeKey(key.keyId().value(), action, days, pending))
         .thenApply(operation -> new ResponseFields());
   }
 }

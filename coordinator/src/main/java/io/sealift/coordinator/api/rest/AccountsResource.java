@@ -151,8 +151,9 @@ public record AccountsResource(
     expiresAt.ifPresent(at -> call.audit().addValue("expires", at));
     String account = call.id(ACCOUNT_ID, text -> text);
     AccessKeyFactory.GeneratedKey generated = keyFactory.createFor(account);
-    Optional<Boolean> isProducer = body.kafka().filter(requested -> requested);
-    isProducer.ifPresent(requested -> call.audit().addValue("kafka", true));
+    if (body.kafka()) {
+      call.audit().addValue("kafka", true);
+    }
     AddAccessKey command =
         new AddAccessKey(
             account,
@@ -160,8 +161,8 @@ public record AccountsResource(
             scope(body),
             expiresAt,
             body.description(),
-            isProducer);
-    if (isProducer.isEmpty() || call.isDryRun()) {
+            body.kafka());
+    if (!body.kafka() || call.isDryRun()) {
       NewAccessKey newKey = newKeyResponse(call, account, generated.key(), Optional.empty());
       return commands.send(call, command, key -> Response.ok(newKey));
     }
@@ -208,8 +209,7 @@ public record AccountsResource(
   }
 
   private static Optional<KeyPermission> permission(AccessKeyRequest body) {
-    return body.allow()
-        .or(() -> body.kafka().filter(requested -> requested).map(requested -> KeyPermission.COPY));
+    return body.allow().or(() -> body.kafka() ? Optional.of(KeyPermission.COPY) : Optional.empty());
   }
 
   private static Optional<AccessScope> scope(AccessKeyRequest body) {

@@ -100,7 +100,7 @@ public record ImageNamesResource(ImageNameReader nameReader) {
 
     auditVersions(call, body.name(), ImageNamesResource::newestVersion);
     Command command = new ImageVersionCommand.Replicate(body);
-    if (body.dryRun().orElse(false)) {
+    if (body.dryRun()) {
       return call.dryRun(command)
           .thenApply(consequences -> {
             ReplicationPlan plan =
@@ -231,12 +231,12 @@ public record ImageNamesResource(ImageNameReader nameReader) {
   private RouteHandler changeVersion(VersionAction action) {
     return call -> {
       VersionChange body = call.body(VersionChange.class);
-      if (body.force().orElse(false)) {
+      if (body.force()) {
         call.audit().addValue("force", "on");
       }
       auditVersions(call, body.image(), ImageNamesResource::named);
       return call.send(
-          new ImageVersionCommand.ChangeVersion(body.image(), action, body.force().orElse(false)),
+          new ImageVersionCommand.ChangeVersion(body.image(), action, body.force()),
           version -> {
             // Audit the version that the engine chose, because "latest" may have changed since.
             auditVersions(call, version, ImageNamesResource::named);
@@ -324,8 +324,8 @@ public record ImageNamesResource(ImageNameReader nameReader) {
         new ImageVersionCommand.DeleteVersions(
             body.image(),
             body.region(),
-            body.allVersions().orElse(false),
-            body.keepSnapshots().orElse(false) ? SnapshotRetention.KEEP : SnapshotRetention.DELETE,
+            body.allVersions(),
+            body.keepSnapshots() ? SnapshotRetention.KEEP : SnapshotRetention.DELETE,
             body.force()),
         count -> Response.ok(new VersionsDeleted(Integer.parseInt(count))));
   }

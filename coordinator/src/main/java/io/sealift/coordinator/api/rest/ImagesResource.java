@@ -103,7 +103,7 @@ public record ImagesResource(CatalogReader catalog) {
   private CompletionStage<Response> deleteImage(RestCall call) {
     ImageId id = call.id(ID, ImageId::new);
     ImageDeletion query = call.query(ImageDeletion.class);
-    boolean keepSnapshots = query.keepSnapshots().orElse(false);
+    boolean keepSnapshots = query.keepSnapshots();
     return call.send(
         new DeleteImage(
             Optional.empty(),

@@ -16,6 +16,7 @@ import io.sealift.protocol.api.JobApi.OperationsJson;
 import io.sealift.protocol.api.OperationAccepted;
 import io.sealift.protocol.api.OperationJson;
 import io.sealift.protocol.api.RefusedException;
+import io.sealift.runtime.json.JsonFlag;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
@@ -28,7 +29,7 @@ public record OperationsResource(CatalogReader catalog, JobArchive archive) {
    *
    * @param allAccounts selects the operations of all accounts; only for administrators
    */
-  record OperationQuery(Optional<Boolean> allAccounts, @JsonUnwrapped PageRequest page) {}
+  record OperationQuery(@JsonFlag boolean allAccounts, @JsonUnwrapped PageRequest page) {}
 
   public void addTo(Routes routes) {
     routes
@@ -41,7 +42,7 @@ public record OperationsResource(CatalogReader catalog, JobArchive archive) {
   private Response listOperations(RestCall call) {
     OperationQuery query = call.query(OperationQuery.class);
     Optional<AccountId> owner =
-        query.allAccounts().orElse(false) ? Optional.empty() : Optional.of(call.account());
+        query.allAccounts() ? Optional.empty() : Optional.of(call.account());
     call.requireListAccess(query.allAccounts());
     PageRequest.Slice<OperationJson> page =
         call.read(state -> catalog.runningOperations(state, owner, query.page(), call.now()));

@@ -59,7 +59,7 @@ public final class RecoveryResource {
     return call.send(
         new RebuildRegion(
             call.id("region", RegionId::new).value(),
-            body.dryRun().orElse(false) ? Effect.TELL : Effect.ADD,
+            body.dryRun() ? Effect.TELL : Effect.ADD,
             adopt),
         OperationsResource::accepted);
   }

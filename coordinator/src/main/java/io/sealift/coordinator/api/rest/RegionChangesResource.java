@@ -65,10 +65,7 @@ public record RegionChangesResource(KafkaAccessProvisioner provisioner) {
     }
     return call.send(
             new RegionCommand.ReplaceMachine(
-                region,
-                provisioner.lowestGeneration(),
-                body.force().orElse(false),
-                body.keyRingId()),
+                region, provisioner.lowestGeneration(), body.force(), body.keyRingId()),
             OperationsResource::accepted)
         // Respond only after the old machine has lost its access, because it may be stolen.
         .thenCompose(accepted -> provisioner.updateAccess().thenApply(revoked -> accepted));
@@ -97,7 +94,7 @@ public record RegionChangesResource(KafkaAccessProvisioner provisioner) {
   /** Removes a region, and ends its access to Kafka and to other agents. Can be repeated. */
   private CompletionStage<Response> removeRegion(RestCall call) {
     Region region = requireRegion(call);
-    boolean force = call.query(RemovalQuery.class).force().orElse(false);
+    boolean force = call.query(RemovalQuery.class).force();
     CompletionStage<Region> removed =
         region.isRemoved() && !call.isDryRun()
             ? CompletableFuture.completedFuture(region)

@@ -135,7 +135,7 @@ public record TransferTicketIssuer(
         agent.certificateSha256(),
         diskTickets,
         agent.others(),
-        LiveAgents.tunnelForUsers(agent).map(name -> true),
+        LiveAgents.tunnelForUsers(agent).isPresent(),
         LiveAgents.tunnelForUsers(agent));
   }
 
@@ -168,7 +168,7 @@ public record TransferTicketIssuer(
         diskTickets,
         downloads.notice(),
         agent.others(),
-        LiveAgents.tunnelForUsers(agent).map(name -> true),
+        LiveAgents.tunnelForUsers(agent).isPresent(),
         LiveAgents.tunnelForUsers(agent));
   }
 

@@ -127,7 +127,9 @@ record NameOutlook(
 
   /** Returns the version that the region's hosts should have, or 0. */
   int offeredIn(RegionId region) {
-    return pilotVersion.filter(_ -> pilots().contains(region)).orElse(latestNumber());
+    return pilotVersion.isPresent() && pilots().contains(region)
+        ? pilotVersion.get()
+        : latestNumber();
   }
 
   List<RegionId> pilots() {

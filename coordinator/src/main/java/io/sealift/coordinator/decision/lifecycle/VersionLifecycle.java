@@ -73,7 +73,7 @@ public record VersionLifecycle(DecisionContext context) implements Decider {
             version
                 .with()
                 .status(
-                    version.has(Status.RELEASED) && details.unreleased().orElse(false)
+                    version.has(Status.RELEASED) && details.unreleased()
                         ? Status.WAITING
                         : version.status())
                 .label(details.label())
@@ -268,7 +268,7 @@ public record VersionLifecycle(DecisionContext context) implements Decider {
             .withStatus(newStatus)
             .withReadyAt(needsApproval ? Optional.of(now()) : Optional.empty())
             .withPilotSince(Optional.empty())
-            .withHeld(Optional.of(true).filter(_ -> isHeld && newStatus != Status.RELEASED))
+            .withHeld(isHeld && newStatus != Status.RELEASED)
             // No old entry of a view can call this release into question.
             .withRecovery(
                 version
@@ -300,7 +300,7 @@ public record VersionLifecycle(DecisionContext context) implements Decider {
     new ImageVersions(state(), id.nameId())
         .find(id.number())
         .filter(version -> !version.has(Status.WITHDRAWN) && !version.has(Status.RELEASED))
-        .ifPresent(version -> changes().putIfChanged(version.withHeld(Optional.of(true))));
+        .ifPresent(version -> changes().putIfChanged(version.withHeld(true)));
   }
 
   /** A key that stays suspended after a restore may be stolen, so no rule releases its imports. */

@@ -56,7 +56,7 @@ public record TaskTicketIssuer(
             firstSegment + SEGMENTS_PER_TICKET,
             patchBase,
             expiry(task, extraTime),
-            isBackground ? Optional.of(true) : Optional.empty()));
+            isBackground));
   }
 
   String grant(AgentTask task, SourceSnapshot source) {

@@ -324,7 +324,7 @@ record CatalogEntryRestorer(
         .forEach(signature -> versionLifecycle().sign(id, signature));
     Version version = Version.of(state(), id);
     ImageNameRecord nameRecord = ImageNameRecord.of(state(), id.nameId());
-    boolean wasUnsigned = details.unsigned().orElse(false);
+    boolean wasUnsigned = details.unsigned();
     if (wasUnsigned && isNewVersion && !version.has(Version.Status.WITHDRAWN)) {
       changes().put(version.withStatus(Version.Status.UNSIGNED));
     } else if (!wasUnsigned

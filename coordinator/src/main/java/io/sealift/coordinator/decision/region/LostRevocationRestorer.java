@@ -68,9 +68,9 @@ public record LostRevocationRestorer(DecisionContext context, RegionId region) i
     }
     permissions().failUnauthorized(lifecycle(), changes().withLostRights(savepoint));
     // After its comparison, a site may have got its list from the restored journal.
-    Restore.of(state())
-        .filter(any -> !isOutdated && Restore.awaitsComparison(state(), region))
-        .ifPresent(restore -> changes().putIfChanged(restore.plusWitness(region)));
+    if (!isOutdated && Restore.awaitsComparison(state(), region)) {
+      Restore.of(state()).ifPresent(restore -> changes().putIfChanged(restore.plusWitness(region)));
+    }
   }
 
   /**

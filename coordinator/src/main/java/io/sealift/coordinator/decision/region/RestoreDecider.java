@@ -105,7 +105,7 @@ public record RestoreDecider(DecisionContext context) implements Decider {
       command.except().forEach(new RevokedRightsValidator(state())::requireInactive);
     }
     new SuspendedRightsDecider(context).applyNames(command);
-    if (since.isEmpty() || command.onlyRegions().orElse(false)) {
+    if (since.isEmpty() || command.onlyRegions()) {
       return since.orElse(now()).toString();
     }
     List.copyOf(state().byPrefix(UnconfirmedImageName.KIND).keySet()).forEach(changes()::remove);

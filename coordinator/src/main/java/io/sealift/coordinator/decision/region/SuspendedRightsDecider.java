@@ -49,7 +49,7 @@ record SuspendedRightsDecider(DecisionContext context) implements Decider {
     for (SuspendedRight right : rights) {
       if (!except.contains(right.name())) {
         if (isNamed(right, enable)
-            && (right instanceof SuspendedRegion || !command.onlyRegions().orElse(false))) {
+            && (right instanceof SuspendedRegion || !command.onlyRegions())) {
           reinstate(right);
         }
       } else if (right instanceof SuspendedRegion site) {

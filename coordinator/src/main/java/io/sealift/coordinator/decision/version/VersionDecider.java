@@ -210,7 +210,7 @@ public record VersionDecider(
       case WITHDRAW -> releases.withdraw(version, change.force());
       case RELEASE -> {
         if (version.isHeld()) {
-          changes().put(version.withHeld(Optional.empty()));
+          changes().put(version.withHeld(false));
         }
         releases.release(Version.of(state(), version.id()), change.force());
         // A manual release marks the version as trusted, even if the access key that imported it
@@ -296,7 +296,7 @@ public record VersionDecider(
     }
     for (Image image : images) {
       DeletionValidator.requireUnused(state(), image);
-      if (!delete.force().orElse(false)) {
+      if (!delete.force()) {
         HoldValidator.requireNoHolds(state(), image);
       }
       if (region.isPresent()) {

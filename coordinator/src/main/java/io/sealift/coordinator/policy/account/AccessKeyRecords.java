@@ -109,7 +109,7 @@ public record AccessKeyRecords(ClusterState state, AccountId account, String acc
     return state
         .accessKeys()
         .find(accessKeyId)
-        .flatMap(Account.StoredAccessKey::expired)
+        .filter(Account.StoredAccessKey::expired)
         .isPresent();
   }
 

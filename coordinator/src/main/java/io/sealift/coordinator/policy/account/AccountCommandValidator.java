@@ -90,9 +90,7 @@ public record AccountCommandValidator(ClusterState state, AccountId caller) {
               .formatted(keyCount >= MAX_ALL_KEYS ? keyCount : MAX_KEYS));
     }
     requireNewKey(request.key());
-    request
-        .scope()
-        .ifPresent(scope -> requireValidScope(account, scope, request.kafka().orElse(false)));
+    request.scope().ifPresent(scope -> requireValidScope(account, scope, request.kafka()));
     request
         .description()
         .ifPresent(text -> RequestFieldValidator.requirePrintable("description", text));

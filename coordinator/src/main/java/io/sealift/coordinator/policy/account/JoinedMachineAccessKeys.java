@@ -136,8 +136,8 @@ public record JoinedMachineAccessKeys(ClusterState state, RegionId region) {
             expiresAt,
             Optional.of("joined machine of " + region),
             Optional.of(region),
-            Optional.empty(),
-            Optional.empty(),
+            false,
+            false,
             Optional.empty(),
             Optional.empty()));
     return CatalogChange.of(login.key().id(), account.withAccessKeys(keys));

@@ -107,13 +107,13 @@ public final class RegionSettingsValidator {
       String field,
       Optional<Long> rate,
       String unlimitedField,
-      Optional<Boolean> unlimited,
+      boolean unlimited,
       BandwidthCalendar current) {
-    if (unlimited.orElse(false) && rate.isPresent()) {
+    if (unlimited && rate.isPresent()) {
       throw RefusedException.invalid(field, "must not be given with " + unlimitedField);
     }
     rate.ifPresent(bytesPerSecond -> requireRate(field, bytesPerSecond));
-    return unlimited.orElse(false) ? Optional.empty() : rate.or(current::maxBytesPerSecond);
+    return unlimited ? Optional.empty() : rate.or(current::maxBytesPerSecond);
   }
 
   private static List<BandwidthCalendar.RateWindow> requireValidWindows(

@@ -50,7 +50,7 @@ final class BootFactsResolver {
                 requested.bootMode().equals(facts.traits().bootMode())
                     && hasSame(BootFindings::onlyFirmware, facts))
             .isPresent();
-    Optional<Firmware> requiredFirmware = onlyFirmware(requested).filter(any -> !wasAllowed);
+    Optional<Firmware> requiredFirmware = wasAllowed ? Optional.empty() : onlyFirmware(requested);
     if (requiredFirmware.isPresent()
         && requested
             .bootMode()
@@ -124,7 +124,7 @@ final class BootFactsResolver {
       }
     }
     if (requested.bootMode().isEmpty()
-        && findings.bootsBothWays().orElse(false)
+        && findings.bootsBothWays()
         && traits.bootMode().orElse(Build.DEFAULT_BOOT_MODE).equals(Firmware.BIOS.name())) {
       recognised.add(
           "a disk that boots both ways: BIOS is used, because there is no "

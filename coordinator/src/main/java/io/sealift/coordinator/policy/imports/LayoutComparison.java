@@ -66,10 +66,11 @@ record LayoutComparison(DiskLayout layout, DiskLayout previous, VersionId versio
     Optional<VolumeUsage> volume =
         layout.volumes().stream().filter(each -> each.name().equals(old.name())).findFirst();
     if (volume.isEmpty()) {
-      return Optional.of(
+      return hasShrunk(old.usedBytes(), 0)
+          ? Optional.of(
               "%s is missing, but has %s of data in %s"
                   .formatted(old.name(), ByteSize.formatRounded(old.usedBytes()), version))
-          .filter(any -> hasShrunk(old.usedBytes(), 0));
+          : Optional.empty();
     }
     Optional<Long> files = volume.get().files();
     if (files.isPresent()
@@ -79,14 +80,15 @@ record LayoutComparison(DiskLayout layout, DiskLayout previous, VersionId versio
               .formatted(
                   old.name(), Plurals.of(files.get(), "file"), version, old.files().orElseThrow()));
     }
-    return Optional.of(
+    return hasShrunk(old.usedBytes(), volume.get().usedBytes())
+        ? Optional.of(
             "%s is almost empty: it has %s of data, but %s has %s there"
                 .formatted(
                     old.name(),
                     ByteSize.formatRounded(volume.get().usedBytes()),
                     version,
                     ByteSize.formatRounded(old.usedBytes())))
-        .filter(any -> hasShrunk(old.usedBytes(), volume.get().usedBytes()));
+        : Optional.empty();
   }
 
   private static boolean hasShrunk(long oldBytes, long bytes) {

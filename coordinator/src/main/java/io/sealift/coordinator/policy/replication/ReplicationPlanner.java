@@ -356,7 +356,7 @@ public record ReplicationPlanner(
                 lostImageKey -> !rule.covers(region) && !lostImageKey.equals(KeyReference.DEFAULT));
     CopyTargetRequest target =
         CopyTargetRequest.to(region)
-            .withEncrypt(key.map(_ -> true))
+            .withEncrypt(key.isPresent() ? Optional.of(true) : Optional.empty())
             .withKeyId(key.filter(KeyReference::isCustomerKey).map(KeyReference::value));
     CopyRequest request =
         CopyRequest.of("rule", source.region().value(), List.of(target))

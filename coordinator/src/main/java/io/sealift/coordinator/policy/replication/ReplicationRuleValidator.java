@@ -150,7 +150,7 @@ public record ReplicationRuleValidator(
             : rule.pilotRegions();
     Optional<Long> releaseAfterSeconds =
         request.releaseAfterSeconds().map(time -> requireValidSeconds("releaseAfterSeconds", time));
-    boolean releaseAfterNever = request.releaseAfterNever().orElse(false);
+    boolean releaseAfterNever = request.releaseAfterNever();
     if (releaseAfterSeconds.isPresent() && (releaseAfterNever || pilots.isEmpty())) {
       throw RefusedException.invalid(
           "releaseAfterSeconds",
@@ -277,7 +277,7 @@ public record ReplicationRuleValidator(
 
   private static Optional<Integer> resolveKeep(RuleChange request, ReplicationRule oldRule) {
     request.keep().ifPresent(keep -> requireCount("keep", keep));
-    boolean keepsAll = request.keepAll().orElse(false);
+    boolean keepsAll = request.keepAll();
     if (keepsAll && request.keep().isPresent()) {
       throw RefusedException.invalid("keep", "must not be given with keepAll");
     }
@@ -300,7 +300,7 @@ public record ReplicationRuleValidator(
   }
 
   private static Optional<Long> resolveMaxWait(RuleChange request, ReplicationRule oldRule) {
-    boolean forever = request.waitForever().orElse(false);
+    boolean forever = request.waitForever();
     if (forever && request.maxWaitSeconds().isPresent()) {
       throw RefusedException.invalid("maxWaitSeconds", "must not be given with waitForever");
     }

@@ -61,7 +61,7 @@ public final class DeletionValidator {
         new AccountScopedLookup(state, account).requireImage(request.region(), request.imageId());
     requireIdle(state, image);
     requireNotRetained(state, image);
-    if (!request.force().orElse(false)) {
+    if (!request.force()) {
       HoldValidator.requireNoHolds(state, image);
     }
     return image;

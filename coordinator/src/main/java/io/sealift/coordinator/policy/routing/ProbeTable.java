@@ -120,6 +120,6 @@ public final class ProbeTable {
   }
 
   private static boolean isDirect(LinkProbeResult probe) {
-    return probe.problem().isEmpty() && !probe.tunnel().orElse(false);
+    return probe.problem().isEmpty() && !probe.tunnel();
   }
 }

@@ -23,6 +23,7 @@ import io.sealift.protocol.message.SerializedCatalogEntry;
 import io.sealift.protocol.message.SnapshotPlan;
 import io.sealift.protocol.message.TextSanitizer;
 import io.sealift.protocol.publisher.PublisherSignature;
+import io.sealift.runtime.json.JsonFlag;
 import io.sealift.runtime.json.StrictJson;
 import io.sealift.security.signature.TextSigner;
 import io.sealift.security.signature.TextVerifier;
@@ -94,9 +95,9 @@ public record CatalogEntry(
       Optional<ImportedFrom> importedFrom,
       Optional<Version.Importer> importer,
       Optional<List<String>> signatures,
-      Optional<Boolean> unsigned,
+      @JsonFlag boolean unsigned,
       Optional<Instant> versionCreatedAt,
-      Optional<Boolean> unreleased) {
+      @JsonFlag boolean unreleased) {
     public ImageDetails {
       disks = List.copyOf(disks);
     }
@@ -170,11 +171,11 @@ public record CatalogEntry(
                     .limit(MAX_SIGNATURES)
                     .map(PublisherSignature::value)
                     .toList()),
-        version.has(Version.Status.UNSIGNED) ? Optional.of(true) : Optional.empty(),
+        version.has(Version.Status.UNSIGNED),
         image.createdAt().isAfter(versionCreatedAt)
             ? Optional.of(versionCreatedAt)
             : Optional.empty(),
-        version.has(Version.Status.RELEASED) ? Optional.empty() : Optional.of(true));
+        !version.has(Version.Status.RELEASED));
   }
 
   /**

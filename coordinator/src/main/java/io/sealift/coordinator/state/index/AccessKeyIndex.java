@@ -95,10 +95,7 @@ public final class AccessKeyIndex {
    * disabled, is deleted or has expired, and also while a restore has only suspended it.
    */
   public boolean isValid(String accessKeyId) {
-    return find(accessKeyId)
-        .filter(this::isInUse)
-        .filter(key -> key.expired().isEmpty())
-        .isPresent();
+    return find(accessKeyId).filter(this::isInUse).filter(key -> !key.expired()).isPresent();
   }
 
   /** Whether this access key exists, and has a scope. */

@@ -7,6 +7,7 @@ import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import com.fasterxml.jackson.annotation.JsonValue;
 import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.sealift.runtime.json.JsonFlag;
 import io.sealift.runtime.json.StrictJson;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -187,6 +188,7 @@ final class Schemas {
 
   private static boolean canBeAbsent(TypeElement type, RecordComponentElement component) {
     return component.asType().toString().startsWith("java.util.Optional")
+        || component.getAccessor().getAnnotation(JsonFlag.class) != null
         || leavesOutEmpty(component.getAccessor())
         || (leavesOutEmpty(type) && component.asType().toString().startsWith("java.util.List"));
   }

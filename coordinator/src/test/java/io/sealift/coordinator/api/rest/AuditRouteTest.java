@@ -71,7 +71,7 @@ final class AuditRouteTest {
         new What(
             action,
             Optional.empty(),
-            Optional.empty(),
+            false,
             Optional.empty(),
             Optional.of("request-1"),
             Optional.of("0af7651916cd43dd8448eb211c80319c"),

@@ -302,7 +302,7 @@ class ReleaseGuardTest {
 
     web.cluster.done(
         Account.FIRST_ADMINISTRATOR,
-        new Command.ConfirmRestore(List.of(), empty(), Optional.of(List.of("regions"))));
+        new Command.ConfirmRestore(List.of(), false, Optional.of(List.of("regions"))));
     web.work();
 
     assertThat(web.availableIn(WEST)).contains(2);

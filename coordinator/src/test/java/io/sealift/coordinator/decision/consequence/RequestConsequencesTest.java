@@ -250,7 +250,7 @@ class RequestConsequencesTest {
     assertThat(
             consequencesForAdministrator(
                 new Command.ConfirmRestore(
-                    List.of(), empty(), Optional.of(List.of("ak-acme", "region:east-1")))))
+                    List.of(), false, Optional.of(List.of("ak-acme", "region:east-1")))))
         .containsExactly(
             "access key ak-acme of account acme works again, with all rights of the account",
             "a machine can work as region east-1");
@@ -357,10 +357,7 @@ class RequestConsequencesTest {
     ConsequenceList list =
         dryRun(
             new CatalogCommand.DeleteImage(
-                empty(),
-                image.imageId().value(),
-                CatalogCommand.SnapshotRetention.DELETE,
-                Optional.of(true)));
+                empty(), image.imageId().value(), CatalogCommand.SnapshotRetention.DELETE, true));
 
     assertThat(list.subjects(Consequence.Kind.VM_DISK_STOPS))
         .singleElement()

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.coordinator.state.AgentTask;
 import io.sealift.model.CopyJobId;
-import io.sealift.model.SealId;
 import io.sealift.model.RegionId;
+import io.sealift.model.SealId;
 import io.sealift.model.SnapshotId;
 import io.sealift.model.TaskId;
 import io.sealift.protocol.message.SourceSnapshot;
@@ -62,7 +62,7 @@ class TaskTicketIssuerTest {
     assertThat(signed.get(at(NOW).pull(TASK, SOURCE, 70, OLDER, Duration.ZERO, false)))
         .isEqualTo(
             new TransferTicket.Pull(
-                JOB, NORTH, SOUTH, SOURCE.snapshotId(), 64, 128, OLDER, expires, Optional.empty()));
+                JOB, NORTH, SOUTH, SOURCE.snapshotId(), 64, 128, OLDER, expires, false));
     assertThat(signed.get(at(NOW).grant(TASK, SOURCE)))
         .isEqualTo(new TransferTicket.Grant(JOB, NORTH, SOUTH, SOURCE.snapshotId(), expires));
   }

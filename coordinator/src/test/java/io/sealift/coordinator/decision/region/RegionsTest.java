@@ -225,7 +225,7 @@ class RegionsTest {
                         Optional.of(new UntrustedText("no answer")),
                         0,
                         Optional.empty(),
-                        Optional.empty()))));
+                        false))));
 
     web.set(TestRule.to(SOUTH, WEST));
 

@@ -361,7 +361,7 @@ class RevocationProofsTest {
   }
 
   private static Command enabling(String... names) {
-    return new Command.ConfirmRestore(List.of(), Optional.empty(), Optional.of(List.of(names)));
+    return new Command.ConfirmRestore(List.of(), false, Optional.of(List.of(names)));
   }
 
   @Test
@@ -372,8 +372,7 @@ class RevocationProofsTest {
 
     assertThat(
             web.administer(
-                new Command.ConfirmRestore(
-                    List.of(), Optional.of(true), Optional.of(List.of("all")))))
+                new Command.ConfirmRestore(List.of(), true, Optional.of(List.of("all")))))
         .isEmpty();
 
     assertThat(SuspendedRight.SuspendedRegion.isSet(state, SOUTH)).isFalse();

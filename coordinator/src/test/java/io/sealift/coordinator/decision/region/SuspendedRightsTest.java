@@ -110,7 +110,7 @@ class SuspendedRightsTest {
     cluster.state.apply(
         EngineClaim.KEY, new EngineClaim(EngineGeneration.NONE, "one", cluster.now));
 
-    cluster.done(ADMIN, new Command.ConfirmRestore(List.of(), Optional.empty(), Optional.empty()));
+    cluster.done(ADMIN, new Command.ConfirmRestore(List.of(), false, Optional.empty()));
 
     assertThat(Webhook.servedBy(cluster.state, "one")).isEmpty();
     assertThat(new RestoreStatusReader(cluster.state).read().doubtful())
@@ -121,7 +121,7 @@ class SuspendedRightsTest {
       cluster.done(
           ADMIN,
           new Command.ConfirmRestore(
-              List.of("wh-excepted"), Optional.empty(), Optional.of(List.of("wh-kept"))));
+              List.of("wh-excepted"), false, Optional.of(List.of("wh-kept"))));
     }
 
     assertThat(Webhook.servedBy(cluster.state, "one"))

@@ -112,20 +112,20 @@ class VersionRestoreTest {
                 empty(),
                 empty(),
                 Optional.of(1),
-                empty(),
+                false,
                 Optional.empty(),
                 Optional.empty(),
-                Optional.empty(),
+                false,
                 Optional.of(3_600L),
                 empty(),
                 Optional.empty(),
+                false,
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
-                Optional.empty(),
-                Optional.empty())));
+                false)));
     web.stores.backUp();
     restore();
     web.pass(Duration.ofDays(2));
@@ -221,20 +221,20 @@ class VersionRestoreTest {
                 empty(),
                 empty(),
                 empty(),
+                false,
+                Optional.empty(),
+                Optional.empty(),
+                false,
+                empty(),
                 empty(),
                 Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                empty(),
-                empty(),
+                false,
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty())));
+                false)));
     Image other = web.imported(ACME, web.request("db", empty(), empty(), empty()));
 
     assertThat(Version.of(cluster.state, other.version()).status())

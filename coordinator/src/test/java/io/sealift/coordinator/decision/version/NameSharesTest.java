@@ -59,20 +59,20 @@ class NameSharesTest {
                 Optional.of(List.of(new RuleTarget(SOUTH.value(), empty()))),
                 empty(),
                 Optional.of(keep),
-                empty(),
+                false,
                 Optional.empty(),
                 Optional.empty(),
-                Optional.empty(),
+                false,
                 Optional.of(0L),
                 empty(),
                 Optional.empty(),
+                false,
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
-                Optional.empty(),
-                Optional.empty())));
+                false)));
   }
 
   private List<Integer> seenIn(RegionId region) {

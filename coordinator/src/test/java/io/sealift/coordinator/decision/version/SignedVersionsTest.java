@@ -287,10 +287,7 @@ class SignedVersionsTest {
     web.imported(ACME, forged);
     web.uploaded(
         ACME,
-        forged
-            .withArchitecture(Optional.of("arm64"))
-            .withForce(Optional.of(true))
-            .withRequestToken("running"));
+        forged.withArchitecture(Optional.of("arm64")).withForce(true).withRequestToken("running"));
 
     Image released = web.imported(ACME, signed(next, publisher));
 

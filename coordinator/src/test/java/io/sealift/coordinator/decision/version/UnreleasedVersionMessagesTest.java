@@ -89,13 +89,7 @@ class UnreleasedVersionMessagesTest {
             cluster.policy.catalog());
     ImageNameQuery all =
         new ImageNameQuery(
-            empty(),
-            empty(),
-            empty(),
-            empty(),
-            empty(),
-            empty(),
-            new PageRequest(empty(), empty()));
+            empty(), empty(), empty(), empty(), empty(), false, new PageRequest(empty(), empty()));
 
     NameJson named =
         reader

@@ -80,12 +80,7 @@ class AccessKeyRecordsTest {
     cluster.done(
         ROOT,
         new AddAccessKey(
-            ACME.value(),
-            new NewKey(id, "sealed"),
-            Optional.of(scope),
-            expiresAt,
-            empty(),
-            empty()));
+            ACME.value(), new NewKey(id, "sealed"), Optional.of(scope), expiresAt, empty(), false));
   }
 
   private void end(Ending ending) {

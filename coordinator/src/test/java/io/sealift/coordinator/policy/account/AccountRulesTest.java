@@ -83,7 +83,7 @@ class AccountRulesTest {
         Optional.of(new AccessScope(KeyPermission.PULL, List.of(), List.of(image))),
         Optional.empty(),
         Optional.empty(),
-        Optional.empty());
+        false);
   }
 
   @Test

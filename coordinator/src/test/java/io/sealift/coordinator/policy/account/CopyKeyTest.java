@@ -68,12 +68,7 @@ class CopyKeyTest {
     cluster.done(
         ROOT,
         new AddAccessKey(
-            ACME.value(),
-            new NewKey(id, "sealed"),
-            Optional.of(scope),
-            expiresAt,
-            empty(),
-            empty()));
+            ACME.value(), new NewKey(id, "sealed"), Optional.of(scope), expiresAt, empty(), false));
   }
 
   private CommandOutcome send(String key, Command command) {

@@ -95,7 +95,7 @@ class JoinedKeysTest {
               owner().accessKey("first").orElseThrow().scope(),
               Optional.empty(),
               Optional.empty(),
-              Optional.empty()));
+              false));
     }
     web.administer(
         new AccountCommand.ChangeAccessKey(

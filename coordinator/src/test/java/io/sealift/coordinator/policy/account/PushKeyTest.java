@@ -48,7 +48,7 @@ class PushKeyTest {
                       Optional.of(scope),
                       empty(),
                       empty(),
-                      empty())))
+                      false)))
           .isEmpty();
     }
     job = importing(CI).importAnswer().orElseThrow().jobId().orElseThrow();

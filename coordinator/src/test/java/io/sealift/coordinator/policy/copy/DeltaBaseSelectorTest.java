@@ -266,7 +266,7 @@ final class DeltaBaseSelectorTest {
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),
-        Optional.empty(),
+        false,
         Optional.empty());
   }
 

@@ -59,7 +59,7 @@ class ImportedFromTest {
         Optional.of(file),
         Optional.empty(),
         Optional.empty(),
-        empty(),
+        false,
         Optional.empty());
   }
 
@@ -70,8 +70,7 @@ class ImportedFromTest {
     web.stores.backUp();
     BootFindings found =
         BootFindings.NONE.withContent(Optional.of(BootFindings.DiskContent.SYSTEM));
-    web.imported(
-        ACME, request("arm64", FILE).withForce(Optional.of(true)).withFindings(Optional.of(found)));
+    web.imported(ACME, request("arm64", FILE).withForce(true).withFindings(Optional.of(found)));
 
     web.stores.restore();
     web.work();

@@ -52,10 +52,7 @@ class HoldsTest {
 
   private static Command delete(Image image, boolean force) {
     return new CatalogCommand.DeleteImage(
-        Optional.empty(),
-        image.imageId().value(),
-        CatalogCommand.SnapshotRetention.DELETE,
-        Optional.of(force));
+        Optional.empty(), image.imageId().value(), CatalogCommand.SnapshotRetention.DELETE, force);
   }
 
   @Test

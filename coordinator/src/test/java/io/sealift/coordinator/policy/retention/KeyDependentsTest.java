@@ -35,8 +35,7 @@ class KeyDependentsTest {
 
   private void delete(Image image, CatalogCommand.SnapshotRetention snapshots) {
     web.run(
-        new CatalogCommand.DeleteImage(
-            Optional.empty(), image.imageId().value(), snapshots, Optional.of(true)));
+        new CatalogCommand.DeleteImage(Optional.empty(), image.imageId().value(), snapshots, true));
   }
 
   @Test

@@ -61,7 +61,7 @@ class ProbeTableTest {
             Optional.of(result).filter("failed"::equals).map(UntrustedText::new),
             0,
             Optional.empty(),
-            Optional.of(result.equals("tunneled")));
+            result.equals("tunneled"));
     table.put(
         new AgentMessage.LinksProbed(
             new AgentId("a-1"),

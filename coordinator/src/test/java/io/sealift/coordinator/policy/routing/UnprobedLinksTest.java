@@ -37,7 +37,7 @@ class UnprobedLinksTest {
             isOpen ? Optional.empty() : Optional.of(new UntrustedText("no answer")),
             0,
             Optional.empty(),
-            Optional.empty());
+            false);
     web.cluster
         .decider()
         .roster()

@@ -156,7 +156,7 @@ public final class LocalKms implements Kms {
                 case ENABLE -> key.enabled();
                 case DISABLE -> key.disabled();
                 case SCHEDULE_DELETION -> key.pendingDeletion(deletionAt);
-                case CANCEL_DELETION -> key.notPendingDeletion(task.enable().orElse(false));
+                case CANCEL_DELETION -> key.notPendingDeletion(task.enable());
                 case ROTATE -> key.rotated(now);
                 case SET_ROTATION -> key.withRotationInterval(task.rotationSeconds(), now);
                 case DESCRIBE -> key.withCheckedDescription(task.description());

@@ -94,7 +94,7 @@ final class TrafficShaper extends ChannelDuplexHandler {
    */
   static Runnable withSendLimit(
       HttpServerRequest request, TransferTicket.Pull ticket, Runnable response) {
-    var flow = new SendRateLimiter.Flow(ticket.target(), ticket.background().orElse(false));
+    var flow = new SendRateLimiter.Flow(ticket.target(), ticket.background());
     return () -> {
       if (ticket.leavesRegion()) {
         of(request).ifPresent(shaper -> shaper.setFlow(flow));

@@ -10,13 +10,13 @@ import io.sealift.agent.kms.KmsException;
 import io.sealift.agent.kms.ManualTime;
 import io.sealift.model.AccountId;
 import io.sealift.model.CopyJobId;
-import io.sealift.model.SealId;
 import io.sealift.model.FailureCode;
 import io.sealift.model.KeyId;
 import io.sealift.model.KeyReference;
 import io.sealift.model.KeyRingId;
 import io.sealift.model.RandomIdSource;
 import io.sealift.model.RegionId;
+import io.sealift.model.SealId;
 import io.sealift.model.SnapshotId;
 import io.sealift.model.TaskId;
 import io.sealift.model.release.NewerReleaseException;
@@ -407,7 +407,7 @@ class RegionKeyRingTest {
                 "",
                 Optional.empty(),
                 Optional.empty(),
-                Optional.of(true)));
+                true));
 
     assertThat(key.state()).isEqualTo(KeyState.ENABLED);
   }

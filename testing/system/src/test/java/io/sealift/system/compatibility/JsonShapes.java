@@ -3,6 +3,7 @@ package io.sealift.system.compatibility;
 import com.fasterxml.jackson.databind.BeanDescription;
 import com.fasterxml.jackson.databind.JavaType;
 import com.fasterxml.jackson.databind.introspect.BeanPropertyDefinition;
+import io.sealift.runtime.json.JsonFlag;
 import io.sealift.runtime.json.StrictJson;
 import java.util.stream.Stream;
 
@@ -50,7 +51,10 @@ enum JsonShapes {
     for (BeanPropertyDefinition field : bean.findProperties()) {
       String name = field.getName();
       String kind = describe(surface, part + "." + name, field.getPrimaryType());
-      addField(surface, part, name, kind, !field.getPrimaryType().isReferenceType());
+      boolean canBeAbsent =
+          field.getPrimaryType().isReferenceType()
+              || field.getPrimaryMember().hasAnnotation(JsonFlag.class);
+      addField(surface, part, name, kind, !canBeAbsent);
     }
     return "object";
   }

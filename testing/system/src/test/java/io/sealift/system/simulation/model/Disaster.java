@@ -199,8 +199,7 @@ final class Disaster {
   private void confirm() {
     if (UnconfirmedImageName.waitingSince(view).isPresent()) {
       cluster.command(
-          ADMIN,
-          new Command.ConfirmRestore(List.of(), Optional.empty(), Optional.of(List.of("all"))));
+          ADMIN, new Command.ConfirmRestore(List.of(), false, Optional.of(List.of("all"))));
     }
   }
 

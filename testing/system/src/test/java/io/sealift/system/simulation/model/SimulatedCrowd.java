@@ -74,7 +74,7 @@ final class SimulatedCrowd {
                   Optional.empty(),
                   Optional.empty(),
                   Optional.empty(),
-                  Optional.empty(),
+                  false,
                   Optional.empty())));
     }
   }

@@ -196,7 +196,7 @@ final class SimulatedUsers {
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
-                Optional.empty(),
+                false,
                 Optional.empty())));
   }
 

@@ -72,7 +72,7 @@ final class UserRequests {
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
-                Optional.empty()))
+                false))
         .accessKeyId();
   }
 

@@ -144,7 +144,7 @@ final class VersionUsers {
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
-                Optional.empty(),
+                false,
                 Optional.empty())));
   }
 
@@ -176,20 +176,20 @@ final class VersionUsers {
                 maybe(85, targets),
                 maybe(70, someRegions(25).stream().map(RegionId::value).toList()),
                 keep,
-                keep.isPresent() ? Optional.empty() : maybe(50, true),
+                keep.isEmpty() && simulation.chance(50),
                 Optional.empty(),
                 Optional.empty(),
-                Optional.empty(),
+                false,
                 Optional.of(simulation.pick(List.of(0L, 0L, 15L))),
                 pilots.isEmpty() ? maybe(70, simulation.chance(25)) : Optional.empty(),
                 Optional.empty(),
-                Optional.empty(),
+                false,
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
                 Optional.of(pilots),
                 pilots.isEmpty() ? Optional.empty() : maybe(80, 2L),
-                Optional.empty())));
+                false)));
   }
 
   private Optional<String> key(AccountId account, RegionId region) {
@@ -223,7 +223,7 @@ final class VersionUsers {
         maybe(40, simulation.pick(cluster.size.regions()).value()),
         allVersions,
         CatalogCommand.SnapshotRetention.DELETE,
-        Optional.empty());
+        false);
   }
 
   private static Stream<Version.Copy> copies(NameFacts named) {
@@ -316,20 +316,20 @@ final class VersionUsers {
                   Optional.empty(),
                   Optional.empty(),
                   Optional.empty(),
+                  false,
                   Optional.empty(),
                   Optional.empty(),
-                  Optional.empty(),
-                  Optional.empty(),
+                  false,
                   Optional.of(rule.graceSeconds() == 1 ? 2L : 1L),
                   Optional.empty(),
                   Optional.empty(),
+                  false,
                   Optional.empty(),
                   Optional.empty(),
                   Optional.empty(),
                   Optional.empty(),
                   Optional.empty(),
-                  Optional.empty(),
-                  Optional.empty())));
+                  false)));
     }
   }
 }

@@ -308,8 +308,7 @@ public final class SimulatedNetwork {
             Optional.empty(),
             micros,
             Optional.empty(),
-            Optional.of(true)
-                .filter(any -> isTunneled(client.machine(), server.process.machine())));
+            isTunneled(client.machine(), server.process.machine()));
       }
     } catch (IOException e) {
       problem = NetworkPathProbe.connectFault(e).finding();
@@ -323,6 +322,6 @@ public final class SimulatedNetwork {
         Optional.of(new UntrustedText(problem)),
         0,
         Optional.empty(),
-        Optional.empty());
+        false);
   }
 }

@@ -93,8 +93,7 @@ public final class Operator {
     Optional<RecoveryKeySafe.KeyRingBackup> ring = safe.downloadKeyRing(site.region());
     office.call(
         RegionApi.REPLACE_MACHINE.of(site.region()),
-        new RegionApi.Replacement(
-            Optional.of(true), ring.map(RecoveryKeySafe.KeyRingBackup::ringId)));
+        new RegionApi.Replacement(true, ring.map(RecoveryKeySafe.KeyRingBackup::ringId)));
     cluster.expectError(OUTDATED_RING);
     site.wipe();
     knowledge.forget(site.region());
@@ -137,7 +136,7 @@ public final class Operator {
     for (SimulatedSite site : cluster.sites()) {
       office.call(
           RecoveryApi.REBUILD_REGION.of(site.region()),
-          new RecoveryApi.Rebuild(Optional.empty(), Optional.empty()));
+          new RecoveryApi.Rebuild(false, Optional.empty()));
     }
     cluster.run(PROOF_TIMEOUT);
   }
@@ -178,8 +177,7 @@ public final class Operator {
     List<RegionId> suspended = office.call(RecoveryApi.GET_RESTORE).suspendedRegions();
     Optional<List<String>> all = Optional.of(List.of(RecoveryApi.Confirmation.ALL));
     office.call(
-        RecoveryApi.CONFIRM_RESTORE,
-        new RecoveryApi.Confirmation(Optional.empty(), Optional.of(true), all));
+        RecoveryApi.CONFIRM_RESTORE, new RecoveryApi.Confirmation(Optional.empty(), true, all));
     cluster
         .simulation()
         .runUntil(
@@ -189,8 +187,7 @@ public final class Operator {
                         region -> Restore.awaitsComparison(cluster.office().state(), region)),
             PROOF_TIMEOUT);
     office.call(
-        RecoveryApi.CONFIRM_RESTORE,
-        new RecoveryApi.Confirmation(Optional.empty(), Optional.empty(), all));
+        RecoveryApi.CONFIRM_RESTORE, new RecoveryApi.Confirmation(Optional.empty(), false, all));
   }
 
   /**
@@ -232,7 +229,7 @@ public final class Operator {
       case "rebuild" ->
           office.call(
               RecoveryApi.REBUILD_REGION.of(site.get().region()),
-              new RecoveryApi.Rebuild(Optional.empty(), Optional.empty()));
+              new RecoveryApi.Rebuild(false, Optional.empty()));
       case "region add", "restore" -> {
         if (!remedy.arguments().contains("--recovery-key")) {
           return;
@@ -252,7 +249,7 @@ public final class Operator {
         unpinListener.accept(remedy.arguments().get(0));
         office.call(
             VersionApi.UNPIN_VERSION,
-            new VersionApi.VersionChange(remedy.arguments().get(0), Optional.empty()));
+            new VersionApi.VersionChange(remedy.arguments().get(0), false));
       }
       case "image delete" -> delete(remedy.arguments().get(0));
       default -> {
@@ -273,12 +270,9 @@ public final class Operator {
     if (versionOrId.contains(":")) {
       office.call(
           VersionApi.DELETE_VERSIONS,
-          new VersionApi.VersionDeletion(
-              versionOrId, Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty()));
+          new VersionApi.VersionDeletion(versionOrId, Optional.empty(), false, false, false));
     } else {
-      office.call(
-          ImageApi.DELETE_IMAGE.of(versionOrId),
-          new ImageApi.ImageDeletion(Optional.empty(), Optional.empty()));
+      office.call(ImageApi.DELETE_IMAGE.of(versionOrId), new ImageApi.ImageDeletion(false, false));
     }
   }
 

@@ -62,7 +62,7 @@ record Observation(
       }
       case Account account ->
           account.accessKeys().stream()
-              .filter(key -> key.enabled() && key.expired().isEmpty())
+              .filter(key -> key.enabled() && !key.expired())
               .forEach(key ->
                   rights.add(new Right(Account.class, key.id(), account.accountId().value())));
       case Share share ->

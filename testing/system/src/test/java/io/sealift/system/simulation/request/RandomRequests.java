@@ -212,7 +212,7 @@ final class RandomRequests {
                 dice.maybe(50, image.region().value()),
                 false,
                 dice.pick(SnapshotRetention.class),
-                dice.maybe(50, true)));
+                dice.chance(50)));
     onImage(
         1,
         image ->
@@ -221,7 +221,7 @@ final class RandomRequests {
                 dice.maybe(70, image.region().value()),
                 true,
                 SnapshotRetention.DELETE,
-                empty()));
+                false));
     onImage(
         2,
         image ->
@@ -364,7 +364,7 @@ final class RandomRequests {
                 dice.maybe(50, image.region().value()),
                 image.imageId().value(),
                 dice.pick(SnapshotRetention.class),
-                dice.maybe(50, true)));
+                dice.chance(50)));
     onImage(7, this::modify);
     onImage(
         1,
@@ -606,8 +606,8 @@ final class RandomRequests {
           return new Command.ChangeKey(
               key.keyId().value(),
               action,
-              Optional.of(30).filter(_ -> action == KeyAction.SCHEDULE_DELETION),
-              dice.maybe(30, true).filter(_ -> action == KeyAction.CANCEL_DELETION));
+              action == KeyAction.SCHEDULE_DELETION ? Optional.of(30) : Optional.empty(),
+              dice.chance(30) && action == KeyAction.CANCEL_DELETION);
         });
     onKey(1, key -> new Command.DescribeKey(key.keyId().value(), "for the shop"));
     onKey(1, key -> new Command.SetKeyRotation(key.keyId().value(), dice.maybe(50, 30 * 86_400L)));
@@ -647,7 +647,7 @@ final class RandomRequests {
                 empty(),
                 dice.maybe(30, cluster.now.plusSeconds(3600)),
                 empty(),
-                empty()));
+                false));
     byRoot(
         7,
         () -> {
@@ -750,6 +750,6 @@ final class RandomRequests {
         dice.chance(30)
             ? List.of("all")
             : dice.some(50, names).stream().filter(name -> !except.contains(name)).toList();
-    return new Command.ConfirmRestore(except, dice.maybe(15, true), Optional.of(enable));
+    return new Command.ConfirmRestore(except, dice.chance(15), Optional.of(enable));
   }
 }

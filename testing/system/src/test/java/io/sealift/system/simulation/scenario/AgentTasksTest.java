@@ -68,9 +68,7 @@ class AgentTasksTest extends CopyScenario {
                 SnapshotGeometry.ofSize(disk.length)))
         .isEqualTo(disk);
 
-    office.call(
-        ImageApi.DELETE_IMAGE.of(copy.value()),
-        new ImageApi.ImageDeletion(Optional.empty(), Optional.of(true)));
+    office.call(ImageApi.DELETE_IMAGE.of(copy.value()), new ImageApi.ImageDeletion(false, true));
     await("the files are deleted", () -> Files.notExists(files));
   }
 

@@ -96,8 +96,7 @@ class BranchesBehindNatTest extends JoinedClusterScenario {
       awaitAt(north(), version);
     }
     awaitNoProblem();
-    office.call(
-        VersionApi.ROLLBACK_VERSION, new VersionApi.VersionChange("web:3", Optional.empty()));
+    office.call(VersionApi.ROLLBACK_VERSION, new VersionApi.VersionChange("web:3", false));
     assertThat(latest()).isEqualTo(2);
   }
 
@@ -130,7 +129,7 @@ class BranchesBehindNatTest extends JoinedClusterScenario {
     awaitAt(kiosk, 1);
     assertThat(sentByBranches()).isZero();
     assertThat(office.call(RegionApi.LIST_LINKS).links())
-        .anyMatch(link -> link.source().equals(shop().region()) && link.tunnel().orElse(false));
+        .anyMatch(link -> link.source().equals(shop().region()) && link.tunnel());
   }
 
   @Test

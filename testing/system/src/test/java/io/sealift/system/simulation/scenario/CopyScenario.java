@@ -163,7 +163,7 @@ abstract class CopyScenario {
             Optional.empty(),
             expiresInSeconds,
             Optional.empty(),
-            Optional.empty());
+            false);
     var made = office.call(AccountApi.CREATE_ACCESS_KEY.of("administrator"), request);
     return new AccessKey(made.accessKeyId(), made.accessKeySecret());
   }

@@ -31,7 +31,7 @@ class LastVersionTest extends JoinedClusterScenario {
   }
 
   private void decide(ApiRoute<VersionApi.VersionChange, ?> route) throws Exception {
-    office.call(route, new VersionApi.VersionChange("web:1", Optional.empty()));
+    office.call(route, new VersionApi.VersionChange("web:1", false));
     cluster.run(Duration.ofSeconds(15));
   }
 

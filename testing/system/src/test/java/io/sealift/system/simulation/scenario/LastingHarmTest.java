@@ -79,7 +79,7 @@ class LastingHarmTest extends CopyScenario {
     north.machine().setClockError(GRACE.multipliedBy(2));
     cluster.run(Duration.ofSeconds(20));
     // A rule looks at its grace periods again when its name changes.
-    office.call(VersionApi.PIN_VERSION, new VersionApi.VersionChange("web:2", Optional.empty()));
+    office.call(VersionApi.PIN_VERSION, new VersionApi.VersionChange("web:2", false));
     cluster.run(Duration.ofMinutes(2));
 
     assertThat(office.state().image(first)).isPresent();

@@ -133,7 +133,7 @@ class LostDecisionsTest extends JoinedClusterScenario {
 
     office.call(
         RecoveryApi.CONFIRM_RESTORE,
-        new RecoveryApi.Confirmation(Optional.empty(), Optional.empty(), Optional.empty()));
+        new RecoveryApi.Confirmation(Optional.empty(), false, Optional.empty()));
     importBuild(3);
     cluster.run(SETTLING);
 
@@ -191,8 +191,7 @@ class LostDecisionsTest extends JoinedClusterScenario {
 
   @Test
   void aNameWithOnlyAWithdrawnVersionIsAProblem() throws Exception {
-    office.call(
-        VersionApi.WITHDRAW_VERSION, new VersionApi.VersionChange("web:1", Optional.of(true)));
+    office.call(VersionApi.WITHDRAW_VERSION, new VersionApi.VersionChange("web:1", true));
     awaitProblem("NO_USABLE_VERSION");
 
     importBuild(2);
@@ -268,6 +267,6 @@ class LostDecisionsTest extends JoinedClusterScenario {
   }
 
   private static VersionApi.VersionChange change(String version) {
-    return new VersionApi.VersionChange(version, Optional.empty());
+    return new VersionApi.VersionChange(version, false);
   }
 }

@@ -29,7 +29,7 @@ class MachineRecoveryTest extends JoinedClusterScenario {
     assertThatThrownBy(() ->
             office.call(
                 RegionApi.REPLACE_MACHINE.of("shop"),
-                new RegionApi.Replacement(Optional.of(true), Optional.empty())))
+                new RegionApi.Replacement(true, Optional.empty())))
         .hasMessageContaining("has a running agent");
   }
 
@@ -66,7 +66,7 @@ class MachineRecoveryTest extends JoinedClusterScenario {
     replicate(Map.of("targets", List.of(Map.of("region", "shop"))));
     new SimulatedImages(cluster).importDisk(WEB.name(), shop().region(), disk(2));
     cluster.await("the shop has web:2", () -> availableAt(shop(), 2).isPresent(), TIMEOUT);
-    office.call(VersionApi.PIN_VERSION, new VersionApi.VersionChange("web:2", Optional.empty()));
+    office.call(VersionApi.PIN_VERSION, new VersionApi.VersionChange("web:2", false));
     cluster.run(Duration.ofMinutes(1));
     operator.replaceBranch(shop());
     awaitAt(shop(), 1);

@@ -57,8 +57,7 @@ class PatchOutagesTest extends CopyScenario {
       if (version > 0) {
         // Without the older version, the source needs the target's fingerprints.
         office.call(
-            ImageApi.DELETE_IMAGE.of(older.value()),
-            new ImageApi.ImageDeletion(Optional.empty(), Optional.of(true)));
+            ImageApi.DELETE_IMAGE.of(older.value()), new ImageApi.ImageDeletion(false, true));
       }
       requestsUntilOutage = 1;
       CopyJobId job = submit(request(newer, south).withTransfer(Optional.of("compact")));

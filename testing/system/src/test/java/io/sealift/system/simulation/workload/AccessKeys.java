@@ -47,7 +47,7 @@ final class AccessKeys implements Feature {
             Optional.empty(),
             Optional.empty(),
             Optional.empty(),
-            Optional.empty());
+            false);
     Optional<AccountApi.NewAccessKey> created =
         requests.send(
             "account key-create",

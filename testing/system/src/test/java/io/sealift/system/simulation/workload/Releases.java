@@ -190,10 +190,7 @@ final class Releases implements Feature {
               return isDeleted.get() || effect.test(row.orElseThrow());
             });
     return requests
-        .send(
-            request,
-            route,
-            new VersionApi.VersionChange(name, Optional.of(verb.endsWith("--force"))))
+        .send(request, route, new VersionApi.VersionChange(name, verb.endsWith("--force")))
         .isPresent();
   }
 
