@@ -18,6 +18,7 @@ import io.sealift.protocol.api.SiteApi;
 import io.sealift.protocol.api.TargetStateName;
 import io.sealift.protocol.api.TransferApi;
 import io.sealift.protocol.api.VersionApi;
+import io.sealift.runtime.json.JsonFlag;
 import java.io.IOException;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
@@ -125,7 +126,9 @@ record FakeCoordinatorResponses(String agent, String certificateSha256) {
   private Map<String, Object> sampleFields(Class<?> record) {
     Map<String, Object> fields = new HashMap<>();
     for (RecordComponent field : record.getRecordComponents()) {
-      fields.put(field.getName(), sample(field.getGenericType(), field.getName()));
+      if (!field.isAnnotationPresent(JsonFlag.class)) {
+        fields.put(field.getName(), sample(field.getGenericType(), field.getName()));
+      }
     }
     return fields;
   }
