@@ -63,6 +63,7 @@ import io.sealift.model.release.ProgramRelease;
 import io.sealift.net.http.BlockConnection;
 import io.sealift.net.kafka.RecordAgeEstimator;
 import io.sealift.protocol.message.AgentMessage.AgentRegistered;
+import io.sealift.protocol.message.AgentMessageAgentRegisteredBuilder;
 import io.sealift.protocol.message.AgentRegistry;
 import io.sealift.protocol.message.Endpoint;
 import io.sealift.protocol.message.KeyProtection;
@@ -360,33 +361,33 @@ final class AgentServices implements AutoCloseable {
   /** Describes the agent for its registration, with its current free slots and free space. */
   AgentRegistered registration(int freeSlots, StoreStatus status, KeyProtection keyProtection) {
     StoreSpace space = storeMonitor.space();
-    return new AgentRegistered(
-        settings.agentId(),
-        settings.region(),
-        acceptance.identity(),
-        ProgramRelease.CURRENT,
-        endpoints.block(),
-        endpoints.control(),
-        Optional.of(endpoints.localControl())
-            .filter(localEndpoint -> !localEndpoint.equals(endpoints.control())),
-        certificate.sha256(),
-        Base64.getEncoder().encodeToString(grantKeys.publicKey()),
-        signer.publicKey(),
-        memory.slots(),
-        freeSlots,
-        false,
-        space.freeBytes(),
-        space.totalBytes(),
-        selfTest.engineName(),
-        (long) selfTest.bytesPerSecond(),
-        status,
-        keyProtection,
-        runtime.instant(),
-        Optional.empty(),
-        endpoints.dialers().otherAddresses(),
-        settings.headOffice().map(tunnelClient -> new TunnelAccess(settings.atHeadOffice())),
-        Optional.of(runner.fencedEpoch()),
-        Optional.empty());
+    return AgentMessageAgentRegisteredBuilder.builder()
+        .agentId(settings.agentId())
+        .region(settings.region())
+        .store(acceptance.identity())
+        .program(ProgramRelease.CURRENT)
+        .blockEndpoint(endpoints.block())
+        .controlEndpoint(endpoints.control())
+        .ownEndpoint(
+            Optional.of(endpoints.localControl())
+                .filter(localEndpoint -> !localEndpoint.equals(endpoints.control())))
+        .certificateSha256(certificate.sha256())
+        .grantPublicKey(Base64.getEncoder().encodeToString(grantKeys.publicKey()))
+        .signingPublicKey(signer.publicKey())
+        .slots(memory.slots())
+        .freeSlots(freeSlots)
+        .storeFreeBytes(space.freeBytes())
+        .storeTotalBytes(space.totalBytes())
+        .sealEngine(selfTest.engineName())
+        .sealBytesPerSecond((long) selfTest.bytesPerSecond())
+        .storeStatus(status)
+        .keyProtection(keyProtection)
+        .at(runtime.instant())
+        .others(endpoints.dialers().otherAddresses())
+        .tunnel(
+            settings.headOffice().map(tunnelClient -> new TunnelAccess(settings.atHeadOffice())))
+        .epoch(Optional.of(runner.fencedEpoch()))
+        .build();
   }
 
   /** Dials back if a coordinator calls this run of the agent. Ignores other messages. */

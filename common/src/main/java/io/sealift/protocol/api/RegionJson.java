@@ -3,6 +3,7 @@ package io.sealift.protocol.api;
 import io.sealift.model.AccountId;
 import io.sealift.model.ImageId;
 import io.sealift.model.RegionId;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -39,6 +40,7 @@ import java.util.Optional;
  *     it is unknown or UTC
  * @param revision of its settings, for the header {@code If-Match}
  */
+@RecordBuilder
 public record RegionJson(
     RegionId region,
     int agents,

@@ -4,6 +4,7 @@ import io.sealift.model.AccountId;
 import io.sealift.model.ImageId;
 import io.sealift.model.KeyId;
 import io.sealift.model.RegionId;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -32,6 +33,7 @@ import java.util.Optional;
  *     seven days after the confirmation
  * @param webhooks the suspended webhooks
  */
+@RecordBuilder
 public record RestoreJson(
     Optional<Instant> restoredAt,
     Optional<String> loss,

@@ -2,6 +2,7 @@ package io.sealift.protocol.api;
 
 import io.sealift.model.RegionId;
 import io.sealift.runtime.json.JsonFlag;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -89,6 +90,7 @@ public final class VersionApi {
    *     released if all your hosts there have reported it without an error
    * @param releaseAfterNever true if only a user releases the pilots' version, as in a new rule
    */
+  @RecordBuilder
   public record RuleChange(
       String name,
       Optional<Boolean> allRegions,

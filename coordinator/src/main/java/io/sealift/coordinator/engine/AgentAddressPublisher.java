@@ -7,6 +7,7 @@ import io.sealift.net.kafka.RecordHandler;
 import io.sealift.net.kafka.SiteTokenBucket;
 import io.sealift.protocol.message.AgentMessage;
 import io.sealift.protocol.message.AgentMessage.AgentRegistered;
+import io.sealift.protocol.message.AgentMessageAgentRegisteredBuilder;
 import io.sealift.protocol.message.AgentRegistry;
 import io.sealift.protocol.message.DirectiveMessage;
 import io.sealift.protocol.message.DirectiveMessage.AgentAddress;
@@ -277,31 +278,23 @@ final class AgentAddressPublisher implements RecordHandler {
    * a flag that says whether the agent can read its store.
    */
   private static AgentRegistered stripped(AgentRegistered agent) {
-    return new AgentRegistered(
-        agent.agentId(),
-        agent.region(),
-        agent.store(),
-        agent.program(),
-        agent.blockEndpoint(),
-        agent.controlEndpoint(),
-        Optional.empty(),
-        agent.certificateSha256(),
-        agent.grantPublicKey(),
-        agent.signingPublicKey(),
-        0,
-        0,
-        false,
-        0,
-        Long.signum(agent.storeTotalBytes()),
-        "",
-        0,
-        StoreStatus.directory(""),
-        KeyProtection.DEFAULT,
-        Instant.EPOCH,
-        Optional.empty(),
-        agent.others(),
-        agent.tunnel(),
-        Optional.empty(),
-        Optional.empty());
+    return AgentMessageAgentRegisteredBuilder.builder()
+        .agentId(agent.agentId())
+        .region(agent.region())
+        .store(agent.store())
+        .program(agent.program())
+        .blockEndpoint(agent.blockEndpoint())
+        .controlEndpoint(agent.controlEndpoint())
+        .certificateSha256(agent.certificateSha256())
+        .grantPublicKey(agent.grantPublicKey())
+        .signingPublicKey(agent.signingPublicKey())
+        .storeTotalBytes(Long.signum(agent.storeTotalBytes()))
+        .sealEngine("")
+        .storeStatus(StoreStatus.directory(""))
+        .keyProtection(KeyProtection.DEFAULT)
+        .at(Instant.EPOCH)
+        .others(agent.others())
+        .tunnel(agent.tunnel())
+        .build();
   }
 }

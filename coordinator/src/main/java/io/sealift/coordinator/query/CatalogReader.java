@@ -27,6 +27,7 @@ import io.sealift.model.KeyId;
 import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotId;
 import io.sealift.protocol.api.ImageJson;
+import io.sealift.protocol.api.ImageJsonBuilder;
 import io.sealift.protocol.api.ImageStatus;
 import io.sealift.protocol.api.KeyJson;
 import io.sealift.protocol.api.OperationJson;
@@ -171,50 +172,57 @@ public record CatalogReader(ProgressAggregator progress, LiveAgents agents) {
         UnusableReason.of(state, image).or(() -> withoutAgent(image, now));
     String name = image.version().nameId().name();
     var holds = Hold.on(state, image.imageId());
-    return new ImageJson(
-        image.imageId(),
-        image.region(),
-        image.account(),
-        sharedWith,
-        name,
-        attributes.name().isEmpty() || attributes.name().equals(name)
-            ? Optional.empty()
-            : Optional.of(attributes.name()),
-        image.version().number(),
-        image.digest(state),
-        version.label(),
-        isOwn ? version.importedFrom() : Optional.empty(),
-        traits.bootMode(),
-        traits.architecture(),
-        traits.platform(),
-        attributes.description(),
-        unusable.map(UnusableReason::status).orElse(image.status()),
-        unusable.map(cause -> cause.reason() + (isOwn ? repairFailure(state, image) : "")),
-        version.has(Version.Status.WITHDRAWN),
-        percent(state, image, now),
-        isOwn ? Optional.of(KeyDisplayNames.nameOf(state, image.keyReference())) : Optional.empty(),
-        isOwn && image.isEncrypted() ? Optional.of(image.keyReference()) : Optional.empty(),
-        !isOwn && image.isEncrypted(),
-        image.snapshots().stream().flatMap(id -> disk(state, id).stream()).toList(),
-        attributes.tags(),
-        attributes.resourceGroup(),
-        image.createdAt(),
-        image.source().map(Image.Source::region),
-        image.source().map(Image.Source::imageId),
-        isOwn ? Optional.of(origin(state, image)) : Optional.empty(),
-        isOwn ? Optional.of(image.jobId()) : Optional.empty(),
-        isOwn && !holds.isEmpty()
-            ? Optional.of(holds.stream().map(CatalogJsonMapper::hold).toList())
-            : Optional.empty(),
-        CatalogJsonMapper.signatures(
-            version.signatures().stream()
-                .filter(signature ->
-                    image
-                        .build(state)
-                        .filter(build -> signature.matches(version.id().statement(build)))
-                        .isPresent()),
-            isOwn ? ImageNameRecord.of(state, version.id().nameId()).rule() : Optional.empty()),
-        Optional.empty());
+    return ImageJsonBuilder.builder()
+        .imageId(image.imageId())
+        .region(image.region())
+        .owner(image.account())
+        .sharedWith(sharedWith)
+        .name(name)
+        .ecsName(
+            attributes.name().isEmpty() || attributes.name().equals(name)
+                ? Optional.empty()
+                : Optional.of(attributes.name()))
+        .version(image.version().number())
+        .digest(image.digest(state))
+        .label(version.label())
+        .importedFrom(isOwn ? version.importedFrom() : Optional.empty())
+        .bootMode(traits.bootMode())
+        .architecture(traits.architecture())
+        .platform(traits.platform())
+        .description(attributes.description())
+        .status(unusable.map(UnusableReason::status).orElse(image.status()))
+        .statusReason(
+            unusable.map(cause -> cause.reason() + (isOwn ? repairFailure(state, image) : "")))
+        .withdrawn(version.has(Version.Status.WITHDRAWN))
+        .progress(percent(state, image, now))
+        .keyName(
+            isOwn
+                ? Optional.of(KeyDisplayNames.nameOf(state, image.keyReference()))
+                : Optional.empty())
+        .keyId(isOwn && image.isEncrypted() ? Optional.of(image.keyReference()) : Optional.empty())
+        .hasOwnersKey(!isOwn && image.isEncrypted())
+        .disks(image.snapshots().stream().flatMap(id -> disk(state, id).stream()).toList())
+        .tags(attributes.tags())
+        .resourceGroup(attributes.resourceGroup())
+        .createdAt(image.createdAt())
+        .sourceRegion(image.source().map(Image.Source::region))
+        .sourceImageId(image.source().map(Image.Source::imageId))
+        .origin(isOwn ? Optional.of(origin(state, image)) : Optional.empty())
+        .jobId(isOwn ? Optional.of(image.jobId()) : Optional.empty())
+        .holds(
+            isOwn && !holds.isEmpty()
+                ? Optional.of(holds.stream().map(CatalogJsonMapper::hold).toList())
+                : Optional.empty())
+        .signatures(
+            CatalogJsonMapper.signatures(
+                version.signatures().stream()
+                    .filter(signature ->
+                        image
+                            .build(state)
+                            .filter(build -> signature.matches(version.id().statement(build)))
+                            .isPresent()),
+                isOwn ? ImageNameRecord.of(state, version.id().nameId()).rule() : Optional.empty()))
+        .build();
   }
 
   /**

@@ -34,6 +34,7 @@ import io.sealift.protocol.api.SiteContact;
 import io.sealift.protocol.api.VersionJson;
 import io.sealift.protocol.api.VersionJson.VersionCopy;
 import io.sealift.protocol.api.VersionJson.VersionState;
+import io.sealift.protocol.api.VersionJsonBuilder;
 import io.sealift.protocol.api.VersionJsonVersionCopyBuilder;
 import io.sealift.protocol.message.CommittedSnapshot;
 import java.time.Instant;
@@ -208,34 +209,42 @@ public record ImageNameReader(CatalogReader catalog, JobReader jobs, CatalogPoli
               .map(regionImage -> copy(versions, regionImage, reason, now))
               .orElseGet(() -> missing(version, region, reason)));
     }
-    return new VersionJson(
-        version.number(),
-        versions.digest(version.id()),
-        version.label(),
-        versions.viewer().equals(versions.id().account())
-            ? version.importedFrom()
-            : Optional.empty(),
-        state(version, images),
-        isLatest,
-        version.pinned() && versions.viewer().equals(versions.id().account()),
-        versions.createdAt(version.id()),
-        sizeBytes(versions.state(), images),
-        deleteAt,
-        versions.regionsSeemingToLack(id, awaited),
-        evaluation
-            .filter(evaluated -> !evaluated.planner().stuckRegions(id, awaited).isEmpty())
-            .isPresent(),
-        versions.rollbackObstacles(
-            version.id(),
+    return VersionJsonBuilder.builder()
+        .version(version.number())
+        .digest(versions.digest(version.id()))
+        .label(version.label())
+        .importedFrom(
+            versions.viewer().equals(versions.id().account())
+                ? version.importedFrom()
+                : Optional.empty())
+        .state(state(version, images))
+        .latest(isLatest)
+        .pinned(version.pinned() && versions.viewer().equals(versions.id().account()))
+        .createdAt(versions.createdAt(version.id()))
+        .sizeBytes(sizeBytes(versions.state(), images))
+        .deleteAt(deleteAt)
+        .waitsFor(versions.regionsSeemingToLack(id, awaited))
+        .needsUser(
             evaluation
-                .map(evaluated -> AwaitedRegions.of(versions.state(), evaluated.planner().rule()))
-                .orElse(List.of())),
-        copies,
-        CatalogJsonMapper.signatures(
-            versions.signatures(version), evaluation.map(evaluated -> evaluated.planner().rule())),
-        evaluation.flatMap(evaluated ->
-            ReplicationRuleJsonMapper.approval(
-                versions, evaluated.planner().rule(), version, now)));
+                .filter(evaluated -> !evaluated.planner().stuckRegions(id, awaited).isEmpty())
+                .isPresent())
+        .rollbackObstacles(
+            versions.rollbackObstacles(
+                version.id(),
+                evaluation
+                    .map(evaluated ->
+                        AwaitedRegions.of(versions.state(), evaluated.planner().rule()))
+                    .orElse(List.of())))
+        .regions(copies)
+        .signatures(
+            CatalogJsonMapper.signatures(
+                versions.signatures(version),
+                evaluation.map(evaluated -> evaluated.planner().rule())))
+        .approval(
+            evaluation.flatMap(evaluated ->
+                ReplicationRuleJsonMapper.approval(
+                    versions, evaluated.planner().rule(), version, now)))
+        .build();
   }
 
   /** Returns a note for users: why an old image is kept, or that only this copy has expired. */
@@ -357,19 +366,22 @@ public record ImageNameReader(CatalogReader catalog, JobReader jobs, CatalogPoli
             || state.job(image.jobId()).isPresent();
     Optional<TargetCopy> paused =
         targetId.flatMap(state::target).filter(copy -> copy.state() instanceof TargetState.Paused);
-    return new VersionCopy(
-        image.region(),
-        imageJson.status(),
-        Optional.of(image.imageId()),
-        imageJson.jobId(),
-        imageJson.progress(),
-        imageJson.keyName(),
-        reason,
-        paused.map(ImageNameReader::resume).or(() -> blocked.flatMap(Blocked::remedy)),
-        paused.isPresent(),
-        total,
-        total.isPresent() && isKnown ? Optional.of(transferredBytes) : Optional.empty(),
-        total.map(
-            any -> imageJson.disks().stream().mapToLong(ImageJson.ImageDisk::storedBytes).sum()));
+    return VersionJsonVersionCopyBuilder.builder()
+        .region(image.region())
+        .state(imageJson.status())
+        .imageId(Optional.of(image.imageId()))
+        .jobId(imageJson.jobId())
+        .progress(imageJson.progress())
+        .keyName(imageJson.keyName())
+        .reason(reason)
+        .remedy(paused.map(ImageNameReader::resume).or(() -> blocked.flatMap(Blocked::remedy)))
+        .paused(paused.isPresent())
+        .bytesTotal(total)
+        .bytesTransferred(
+            total.isPresent() && isKnown ? Optional.of(transferredBytes) : Optional.empty())
+        .storedBytes(
+            total.map(any ->
+                imageJson.disks().stream().mapToLong(ImageJson.ImageDisk::storedBytes).sum()))
+        .build();
   }
 }

@@ -23,9 +23,11 @@ import io.sealift.model.CopyJobId;
 import io.sealift.model.FailureCode;
 import io.sealift.model.ImageId;
 import io.sealift.protocol.api.JobJson;
+import io.sealift.protocol.api.JobJsonBuilder;
 import io.sealift.protocol.api.TargetJson;
 import io.sealift.protocol.api.TargetJson.FailureJson;
 import io.sealift.protocol.api.TargetJson.TargetDisk;
+import io.sealift.protocol.api.TargetJsonBuilder;
 import io.sealift.protocol.api.TargetStateName;
 import io.sealift.protocol.api.TimelineJson;
 import java.time.Duration;
@@ -158,26 +160,25 @@ public final class JobReader {
 
   JobJson json(ClusterState state, CopyJob job, Instant now) {
     Optional<VersionId> version = version(state, job);
-    return new JobJson(
-        job.jobId(),
-        job.account(),
-        job.kind(),
-        job.state(),
-        isPaused(state, job),
-        isRestartable(state, job),
-        version.map(id -> id.nameId().name()),
-        version.map(VersionId::number),
-        job.digest(state),
-        job.sourceRegion(),
-        job.sourceImage(),
-        job.priority(),
-        job.maxBytesPerSecond(),
-        job.createdAt(),
-        job.finishedAt(),
-        false,
-        state.targets(job).stream().map(target -> json(state, target, now)).toList(),
-        Optional.empty(),
-        job.accessKeyId());
+    return JobJsonBuilder.builder()
+        .jobId(job.jobId())
+        .account(job.account())
+        .kind(job.kind())
+        .state(job.state())
+        .paused(isPaused(state, job))
+        .restartable(isRestartable(state, job))
+        .name(version.map(id -> id.nameId().name()))
+        .version(version.map(VersionId::number))
+        .digest(job.digest(state))
+        .sourceRegion(job.sourceRegion())
+        .sourceImageId(job.sourceImage())
+        .priority(job.priority())
+        .maxBytesPerSecond(job.maxBytesPerSecond())
+        .createdAt(job.createdAt())
+        .finishedAt(job.finishedAt())
+        .targets(state.targets(job).stream().map(target -> json(state, target, now)).toList())
+        .accessKeyId(job.accessKeyId())
+        .build();
   }
 
   /**
@@ -207,30 +208,34 @@ public final class JobReader {
   TargetJson json(ClusterState state, TargetCopy target, Instant now) {
     TargetProgress targetProgress = progress.of(state, target, now);
     Optional<FailureJson> waitingReason = waitingReason(state, target, now);
-    return new TargetJson(
-        target.region(),
-        target.hop().map(CopySourceOverride::via),
-        target.snapshots().stream()
-            .flatMap(id -> state.snapshot(id).flatMap(Snapshot::base).stream())
-            .flatMap(base -> new DeltaBaseSelector(state).describe(target.account(), base).stream())
-            .findFirst(),
-        target.imageId(),
-        target.snapshots(),
-        KeyDisplayNames.nameOf(state, target.keyReference()),
-        TargetStateName.of(target.state().getClass()),
-        targetProgress.percent(),
-        targetProgress.bytesTotal(),
-        targetProgress.bytesDone(),
-        transferred(state, target),
-        targetProgress.bytesPerSecond(),
-        waitingReason.isEmpty() ? targetProgress.etaSeconds() : Optional.empty(),
-        target.state() instanceof TargetState.Waiting && target.awaitedHub().isEmpty()
-            ? queuePosition(state, target.id(), now)
-            : Optional.empty(),
-        target.round(),
-        disks(state, target),
-        waitingReason,
-        failure(state, target));
+    return TargetJsonBuilder.builder()
+        .region(target.region())
+        .via(target.hop().map(CopySourceOverride::via))
+        .base(
+            target.snapshots().stream()
+                .flatMap(id -> state.snapshot(id).flatMap(Snapshot::base).stream())
+                .flatMap(
+                    base -> new DeltaBaseSelector(state).describe(target.account(), base).stream())
+                .findFirst())
+        .imageId(target.imageId())
+        .snapshotIds(target.snapshots())
+        .keyName(KeyDisplayNames.nameOf(state, target.keyReference()))
+        .state(TargetStateName.of(target.state().getClass()))
+        .progress(targetProgress.percent())
+        .bytesTotal(targetProgress.bytesTotal())
+        .bytesDone(targetProgress.bytesDone())
+        .bytesTransferred(transferred(state, target))
+        .bytesPerSecond(targetProgress.bytesPerSecond())
+        .etaSeconds(waitingReason.isEmpty() ? targetProgress.etaSeconds() : Optional.empty())
+        .queuePlace(
+            target.state() instanceof TargetState.Waiting && target.awaitedHub().isEmpty()
+                ? queuePosition(state, target.id(), now)
+                : Optional.empty())
+        .attempts(target.round())
+        .disks(disks(state, target))
+        .waitingReason(waitingReason)
+        .failure(failure(state, target))
+        .build();
   }
 
   private Optional<FailureJson> waitingReason(ClusterState state, TargetCopy target, Instant now) {

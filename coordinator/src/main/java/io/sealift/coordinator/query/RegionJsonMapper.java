@@ -9,6 +9,7 @@ import io.sealift.coordinator.state.index.VaultProtectionIndex;
 import io.sealift.model.AccountId;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.api.AgentJson;
+import io.sealift.protocol.api.AgentJsonBuilder;
 import io.sealift.protocol.api.KeyProtectionJson;
 import io.sealift.protocol.api.KeyProtectionJson.UnprotectedImage;
 import io.sealift.protocol.api.LinkJson;
@@ -38,21 +39,22 @@ public final class RegionJsonMapper {
   private RegionJsonMapper() {}
 
   public static AgentJson agent(AgentRegistered agent, boolean alive) {
-    return new AgentJson(
-        agent.agentId(),
-        agent.region(),
-        ProgramJson.of(agent.program()),
-        agent.blockEndpoint(),
-        agent.controlEndpoint(),
-        UntrustedText.value(agent.certificateSha256()),
-        agent.slots(),
-        agent.freeSlots(),
-        agent.storeFreeBytes(),
-        agent.storeTotalBytes(),
-        UntrustedText.value(agent.sealEngine()),
-        agent.sealBytesPerSecond(),
-        agent.at(),
-        alive);
+    return AgentJsonBuilder.builder()
+        .agentId(agent.agentId())
+        .region(agent.region())
+        .program(ProgramJson.of(agent.program()))
+        .blockEndpoint(agent.blockEndpoint())
+        .controlEndpoint(agent.controlEndpoint())
+        .certificateSha256(UntrustedText.value(agent.certificateSha256()))
+        .slots(agent.slots())
+        .freeSlots(agent.freeSlots())
+        .storeFreeBytes(agent.storeFreeBytes())
+        .storeTotalBytes(agent.storeTotalBytes())
+        .sealEngine(UntrustedText.value(agent.sealEngine()))
+        .sealBytesPerSecond(agent.sealBytesPerSecond())
+        .at(agent.at())
+        .alive(alive)
+        .build();
   }
 
   /**

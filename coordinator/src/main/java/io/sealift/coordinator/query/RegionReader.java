@@ -19,6 +19,7 @@ import io.sealift.protocol.api.AgentJson;
 import io.sealift.protocol.api.ImageStatus;
 import io.sealift.protocol.api.KeyRingCondition;
 import io.sealift.protocol.api.RegionJson;
+import io.sealift.protocol.api.RegionJsonBuilder;
 import io.sealift.protocol.api.SiteContact;
 import io.sealift.protocol.message.AgentMessage.AgentRegistered;
 import java.time.Instant;
@@ -77,50 +78,58 @@ public record RegionReader(LiveAgents agents, ProgressAggregator progress) {
     Optional<AgentRegistered> latestRegistration = agents.latestIn(region, now);
     RegionSettings settings = RegionSettings.of(state, region);
     KeyRingRecord keyRing = KeyRingRecord.of(state, region);
-    return new RegionJson(
-        region,
-        liveAgents.size(),
-        liveAgents.isEmpty() && awaitsFirstAgent(state, region)
-            ? SiteContact.NOT_JOINED
-            : agents.contacts().of(region, now),
-        agents
-            .lastHeard(region)
-            .or(() -> RegionAbsence.of(state, region).flatMap(RegionAbsence::lastContact)),
-        RegionJsonMapper.program(state, agents, region, now),
-        RegionJsonMapper.store(liveAgents, isAdministrator),
-        RegionJsonMapper.keyProtection(state, liveAgents, accountFilter),
-        latestRegistration.map(AgentRegistered::storeFreeBytes).orElse(0L),
-        latestRegistration.map(AgentRegistered::storeTotalBytes).orElse(0L),
-        RegionStore.isMissing(state, region),
-        PreexistingSnapshotsMarker.isIn(state, region),
-        keyRing.condition(),
-        keyRing
-            .problem()
-            .filter(problem -> isAdministrator && problem.condition() == KeyRingCondition.MISSING)
-            .map(KeyRingRecord.Problem::reason),
-        states.stream().filter(TargetState::isRunning).count(),
-        states.stream().filter(TargetState.Waiting.class::isInstance).count(),
-        regionTargets.stream()
-            .flatMap(target -> progress.of(state, target, now).bytesPerSecond().stream())
-            .mapToLong(Long::longValue)
-            .sum(),
-        state.health().damaged(region).stream()
-            .flatMap(id -> state.snapshot(id).stream())
-            .map(Snapshot::account)
-            .filter(accountFilter)
-            .count(),
-        state.images().ownedBy(accountFilter, region, ImageStatus.LOST).size(),
-        brokenImages(state, region, accountFilter),
-        RegionJsonMapper.scrub(state, region),
-        settings.via(),
-        settings.calendar(),
-        settings.calendar().rateAt(now),
-        settings.maxOfflineSeconds(),
-        settings
-            .sendCalendar()
-            .map(calendar -> new RegionJson.SendLimit(calendar, calendar.rateAt(now))),
-        agents.diagnoses().zone(region),
-        Optional.of(new Revisions(state).ofRegion(region)));
+    return RegionJsonBuilder.builder()
+        .region(region)
+        .agents(liveAgents.size())
+        .contact(
+            liveAgents.isEmpty() && awaitsFirstAgent(state, region)
+                ? SiteContact.NOT_JOINED
+                : agents.contacts().of(region, now))
+        .lastSeenAt(
+            agents
+                .lastHeard(region)
+                .or(() -> RegionAbsence.of(state, region).flatMap(RegionAbsence::lastContact)))
+        .program(RegionJsonMapper.program(state, agents, region, now))
+        .store(RegionJsonMapper.store(liveAgents, isAdministrator))
+        .keyProtection(RegionJsonMapper.keyProtection(state, liveAgents, accountFilter))
+        .storeFreeBytes(latestRegistration.map(AgentRegistered::storeFreeBytes).orElse(0L))
+        .storeTotalBytes(latestRegistration.map(AgentRegistered::storeTotalBytes).orElse(0L))
+        .storeMissing(RegionStore.isMissing(state, region))
+        .storeUnknown(PreexistingSnapshotsMarker.isIn(state, region))
+        .keyRing(keyRing.condition())
+        .keyRingProblem(
+            keyRing
+                .problem()
+                .filter(
+                    problem -> isAdministrator && problem.condition() == KeyRingCondition.MISSING)
+                .map(KeyRingRecord.Problem::reason))
+        .running(states.stream().filter(TargetState::isRunning).count())
+        .waiting(states.stream().filter(TargetState.Waiting.class::isInstance).count())
+        .bytesPerSecond(
+            regionTargets.stream()
+                .flatMap(target -> progress.of(state, target, now).bytesPerSecond().stream())
+                .mapToLong(Long::longValue)
+                .sum())
+        .damagedSnapshots(
+            state.health().damaged(region).stream()
+                .flatMap(id -> state.snapshot(id).stream())
+                .map(Snapshot::account)
+                .filter(accountFilter)
+                .count())
+        .lostImages(state.images().ownedBy(accountFilter, region, ImageStatus.LOST).size())
+        .brokenImages(brokenImages(state, region, accountFilter))
+        .scrub(RegionJsonMapper.scrub(state, region))
+        .via(settings.via())
+        .calendar(settings.calendar())
+        .limitBytesPerSecond(settings.calendar().rateAt(now))
+        .maxOfflineSeconds(settings.maxOfflineSeconds())
+        .sendLimit(
+            settings
+                .sendCalendar()
+                .map(calendar -> new RegionJson.SendLimit(calendar, calendar.rateAt(now))))
+        .machineZone(agents.diagnoses().zone(region))
+        .revision(Optional.of(new Revisions(state).ofRegion(region)))
+        .build();
   }
 
   private static List<RegionJson.BrokenImage> brokenImages(

@@ -30,6 +30,7 @@ import io.sealift.protocol.api.RestoreJson.HeldRule;
 import io.sealift.protocol.api.RestoreJson.RegionComparison;
 import io.sealift.protocol.api.RestoreJson.SuspendedAccessKey;
 import io.sealift.protocol.api.RestoreJson.SuspendedShare;
+import io.sealift.protocol.api.RestoreJsonBuilder;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -60,34 +61,41 @@ public record RestoreStatusReader(ClusterState state) {
       }
     }
     accessKeys.sort(Comparator.comparing(SuspendedAccessKey::accountId));
-    return new RestoreJson(
-        waitingSince.or(() -> restore.map(Restore::at)),
-        Restore.unconfirmedLoss(state),
-        waitingSince.isEmpty(),
-        restore
-            .map(lastRestore ->
-                state.regions().stream().map(region -> comparison(lastRestore, region)).toList())
-            .orElseGet(() -> finishedComparisons()),
-        accessKeys,
-        shares,
-        regions,
-        waitingSince.isPresent()
-            ? state.names().withRules().stream()
-                .filter(id -> UnconfirmedImageName.isHeld(state, id))
-                .map(id -> heldRule(new ImageVersions(state, id)))
-                .toList()
-            : List.of(),
-        restore.isPresent() && waitingSince.isPresent()
-            ? droppedKeyChanges(restore.get())
-            : List.of(),
-        Revocations.all(state).stream()
-            .flatMap(revocations -> revocations.recovered(state))
-            .map(RestoreStatusReader::recoveredRevocation)
-            .toList(),
-        doubtfulRightsAndRules(),
-        waitingSince.isPresent() ? returnedVersions() : List.of(),
-        Restore.isUnconfirmed(state) ? keyDeletions() : List.of(),
-        suspendedWebhooks());
+    return RestoreJsonBuilder.builder()
+        .restoredAt(waitingSince.or(() -> restore.map(Restore::at)))
+        .loss(Restore.unconfirmedLoss(state))
+        .confirmed(waitingSince.isEmpty())
+        .regions(
+            restore
+                .map(lastRestore ->
+                    state.regions().stream()
+                        .map(region -> comparison(lastRestore, region))
+                        .toList())
+                .orElseGet(() -> finishedComparisons()))
+        .accessKeys(accessKeys)
+        .shares(shares)
+        .suspendedRegions(regions)
+        .rules(
+            waitingSince.isPresent()
+                ? state.names().withRules().stream()
+                    .filter(id -> UnconfirmedImageName.isHeld(state, id))
+                    .map(id -> heldRule(new ImageVersions(state, id)))
+                    .toList()
+                : List.of())
+        .keyChanges(
+            restore.isPresent() && waitingSince.isPresent()
+                ? droppedKeyChanges(restore.get())
+                : List.of())
+        .recovered(
+            Revocations.all(state).stream()
+                .flatMap(revocations -> revocations.recovered(state))
+                .map(RestoreStatusReader::recoveredRevocation)
+                .toList())
+        .doubtful(doubtfulRightsAndRules())
+        .returned(waitingSince.isPresent() ? returnedVersions() : List.of())
+        .keyDeletions(Restore.isUnconfirmed(state) ? keyDeletions() : List.of())
+        .webhooks(suspendedWebhooks())
+        .build();
   }
 
   private List<RestoreJson.SuspendedWebhook> suspendedWebhooks() {

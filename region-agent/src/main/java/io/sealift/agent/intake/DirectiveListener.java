@@ -164,7 +164,9 @@ public final class DirectiveListener extends AgeAwareRecordHandler {
       case DirectiveMessage.KeyKnown key -> keyDirectives.apply(key);
       case RightWithdrawn withdrawn -> tickets.withdraw(withdrawn.right());
       // AgentRegistryUpdater and CertificateRenewal handle these.
-      case DirectiveMessage.AgentAddress _, DirectiveMessage.CertificateRenewed _, DirectiveMessage.RegionRemoved _ -> {}
+      case DirectiveMessage.AgentAddress _,
+          DirectiveMessage.CertificateRenewed _,
+          DirectiveMessage.RegionRemoved _ -> {}
     }
   }
 }

@@ -23,6 +23,7 @@ import io.sealift.protocol.api.VersionApi.PlannedCopy;
 import io.sealift.protocol.api.VersionApi.ReplicationPlan;
 import io.sealift.protocol.api.VersionApi.RuleChange;
 import io.sealift.protocol.api.VersionApi.RuleTarget;
+import io.sealift.protocol.api.VersionApiRuleChangeBuilder;
 import io.sealift.protocol.api.VersionJson;
 import io.sealift.protocol.api.VersionJson.VersionCopy;
 import io.sealift.protocol.message.TransferMode;
@@ -258,28 +259,30 @@ public final class ImageReplicateCommand extends ClientCommand {
     }
     Optional<String> count = Optional.ofNullable(keep).map(text -> text.split(",", -1)[0]);
     Optional<Long> maxWait = Optional.ofNullable(maxWaitSeconds);
-    return new RuleChange(
-        ImageNameLookup.reference(client, name),
-        targets == null
-            ? Optional.empty()
-            : Optional.of(TargetRegionArgument.findWildcard(targets).isPresent()),
-        targets == null ? Optional.empty() : Optional.of(parseTargets(client, targets)),
-        noOptional ? Optional.of(List.of()) : Optional.ofNullable(optional),
-        count.filter(text -> !text.equals(ALL)).map(Integer::valueOf),
-        count.equals(Optional.of(ALL)),
-        keep == null ? Optional.empty() : Optional.of(parseKeepByRegion(keep)),
-        maxWait.filter(seconds -> seconds != FOREVER),
-        maxWait.equals(Optional.of(FOREVER)),
-        Optional.ofNullable(graceSeconds),
-        approval.manual(),
-        Optional.ofNullable(transfer).map(TransferMode::lowerCaseName),
-        changesNothing,
-        trust == null ? Optional.empty() : Optional.of(readTrustedKeys(trust)),
-        added == null ? Optional.empty() : Optional.of(parseTargets(client, added)),
-        Optional.ofNullable(removed),
-        approval.pilots(),
-        approval.releaseAfterSeconds(),
-        approval.releaseAfterNever());
+    return VersionApiRuleChangeBuilder.builder()
+        .name(ImageNameLookup.reference(client, name))
+        .allRegions(
+            targets == null
+                ? Optional.empty()
+                : Optional.of(TargetRegionArgument.findWildcard(targets).isPresent()))
+        .targets(targets == null ? Optional.empty() : Optional.of(parseTargets(client, targets)))
+        .optional(noOptional ? Optional.of(List.of()) : Optional.ofNullable(optional))
+        .keep(count.filter(text -> !text.equals(ALL)).map(Integer::valueOf))
+        .keepAll(count.equals(Optional.of(ALL)))
+        .keepIn(keep == null ? Optional.empty() : Optional.of(parseKeepByRegion(keep)))
+        .maxWaitSeconds(maxWait.filter(seconds -> seconds != FOREVER))
+        .waitForever(maxWait.equals(Optional.of(FOREVER)))
+        .graceSeconds(Optional.ofNullable(graceSeconds))
+        .manual(approval.manual())
+        .transfer(Optional.ofNullable(transfer).map(TransferMode::lowerCaseName))
+        .dryRun(changesNothing)
+        .trust(trust == null ? Optional.empty() : Optional.of(readTrustedKeys(trust)))
+        .add(added == null ? Optional.empty() : Optional.of(parseTargets(client, added)))
+        .remove(Optional.ofNullable(removed))
+        .pilots(approval.pilots())
+        .releaseAfterSeconds(approval.releaseAfterSeconds())
+        .releaseAfterNever(approval.releaseAfterNever())
+        .build();
   }
 
   private static List<String> readTrustedKeys(String file) throws IOException, CommandFailure {

@@ -6,6 +6,8 @@ import io.sealift.protocol.api.ImageJson;
 import io.sealift.protocol.api.NameJson;
 import io.sealift.protocol.api.VersionJson;
 import io.sealift.protocol.api.VersionJson.VersionCopy;
+import io.sealift.protocol.api.VersionJsonBuilder;
+import io.sealift.protocol.api.VersionJsonVersionCopyBuilder;
 import io.sealift.protocol.view.SiteImage;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -82,35 +84,31 @@ record SiteImageListing(SiteImageCatalog catalog, Optional<String> search) {
   private static VersionJson toVersionJson(SiteImage siteImage) {
     ImageJson image = siteImage.image();
     VersionCopy copy =
-        new VersionCopy(
-            image.region(),
-            image.status(),
-            Optional.of(image.imageId()),
-            image.jobId(),
-            image.progress(),
-            image.keyName(),
-            image.statusReason(),
-            Optional.empty(),
-            false,
-            Optional.empty(),
-            Optional.empty(),
-            Optional.of(image.disks().stream().mapToLong(ImageJson.ImageDisk::storedBytes).sum()));
-    return new VersionJson(
-        image.version(),
-        image.digest(),
-        image.label(),
-        image.importedFrom(),
-        siteImage.state(),
-        siteImage.latest(),
-        false,
-        image.createdAt(),
-        image.disks().stream().mapToLong(ImageJson.ImageDisk::sizeBytes).sum(),
-        Optional.empty(),
-        List.of(),
-        false,
-        List.of(),
-        List.of(copy),
-        image.signatures(),
-        Optional.empty());
+        VersionJsonVersionCopyBuilder.builder()
+            .region(image.region())
+            .state(image.status())
+            .imageId(Optional.of(image.imageId()))
+            .jobId(image.jobId())
+            .progress(image.progress())
+            .keyName(image.keyName())
+            .reason(image.statusReason())
+            .storedBytes(
+                Optional.of(
+                    image.disks().stream().mapToLong(ImageJson.ImageDisk::storedBytes).sum()))
+            .build();
+    return VersionJsonBuilder.builder()
+        .version(image.version())
+        .digest(image.digest())
+        .label(image.label())
+        .importedFrom(image.importedFrom())
+        .state(siteImage.state())
+        .latest(siteImage.latest())
+        .createdAt(image.createdAt())
+        .sizeBytes(image.disks().stream().mapToLong(ImageJson.ImageDisk::sizeBytes).sum())
+        .waitsFor(List.of())
+        .rollbackObstacles(List.of())
+        .regions(List.of(copy))
+        .signatures(image.signatures())
+        .build();
   }
 }

@@ -28,6 +28,7 @@ import io.sealift.model.RegionId;
 import io.sealift.protocol.api.ImageStatus;
 import io.sealift.protocol.api.ImportAnswer;
 import io.sealift.protocol.api.ImportAnswer.Outcome;
+import io.sealift.protocol.api.ImportAnswerBuilder;
 import io.sealift.protocol.api.ImportRequest;
 import io.sealift.protocol.api.JobKind;
 import io.sealift.protocol.api.RefusalReason;
@@ -262,22 +263,22 @@ public final class ImportDecider implements Decider {
             .flatMap(copy -> copy.image(state()))
             .map(Image::version)
             .or(() -> state().job(job).flatMap(CopyJob::imageVersion));
-    return new ImportAnswer(
-        match.outcome(),
-        request.name(),
-        version.map(VersionId::number),
-        target.flatMap(TargetCopy::imageId),
-        Optional.of(job),
-        target.filter(TargetCopy::imported).map(copy -> copy.transfer().lowerCaseName()),
-        match.notices(),
-        matcher.unfinishedImports(version),
-        Optional.empty(),
-        match.outcome() == Outcome.NEW_VERSION
-            ? new NextVersionValidator(new ImageVersions(state(), nameId()), request)
-                .sharedPercent(this::isInScope)
-            : Optional.empty(),
-        Optional.empty(),
-        match.olderVersion().map(VersionId::number));
+    return ImportAnswerBuilder.builder()
+        .outcome(match.outcome())
+        .name(request.name())
+        .version(version.map(VersionId::number))
+        .imageId(target.flatMap(TargetCopy::imageId))
+        .jobId(Optional.of(job))
+        .transfer(target.filter(TargetCopy::imported).map(copy -> copy.transfer().lowerCaseName()))
+        .notices(match.notices())
+        .unfinished(matcher.unfinishedImports(version))
+        .sharedPercent(
+            match.outcome() == Outcome.NEW_VERSION
+                ? new NextVersionValidator(new ImageVersions(state(), nameId()), request)
+                    .sharedPercent(this::isInScope)
+                : Optional.empty())
+        .olderVersion(match.olderVersion().map(VersionId::number))
+        .build();
   }
 
   private void requireRoom() {

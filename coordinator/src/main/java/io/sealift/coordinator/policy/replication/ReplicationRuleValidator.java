@@ -74,24 +74,25 @@ public record ReplicationRuleValidator(
             requireHubCovered(reference.versions(), region, ruleWithNewRegions::covers, request));
     Optional<ReplicationRule.Pilots> pilots = resolvePilots(request, ruleWithNewRegions);
     ReplicationRule rule =
-        new ReplicationRule(
-            ruleWithNewRegions.allRegions(),
-            ruleWithNewRegions.targets(),
-            ruleWithNewRegions.optional(),
-            resolveKeep(request, oldRule),
-            request.keepIn().map(this::parseKeepIn).orElse(oldRule.keepIn()),
-            resolveMaxWait(request, oldRule),
-            requireValidSeconds(
-                "graceSeconds", request.graceSeconds().orElse(oldRule.graceSeconds())),
-            pilots.isPresent() || request.manual().orElse(oldRule.manual()),
-            request
-                .transfer()
-                .map(RequestFieldValidator::transfer)
-                .or(oldRule::transfer)
-                .filter(mode -> mode != TransferMode.AUTO),
-            request.trust().map(PublisherSignatureValidator::parseKeys).orElse(oldRule.trust()),
-            ruleWithNewRegions.excluded(),
-            pilots);
+        ruleWithNewRegions
+            .with()
+            .keep(resolveKeep(request, oldRule))
+            .keepIn(request.keepIn().map(this::parseKeepIn).orElse(oldRule.keepIn()))
+            .maxWaitSeconds(resolveMaxWait(request, oldRule))
+            .graceSeconds(
+                requireValidSeconds(
+                    "graceSeconds", request.graceSeconds().orElse(oldRule.graceSeconds())))
+            .manual(pilots.isPresent() || request.manual().orElse(oldRule.manual()))
+            .transfer(
+                request
+                    .transfer()
+                    .map(RequestFieldValidator::transfer)
+                    .or(oldRule::transfer)
+                    .filter(mode -> mode != TransferMode.AUTO))
+            .trust(
+                request.trust().map(PublisherSignatureValidator::parseKeys).orElse(oldRule.trust()))
+            .pilots(pilots)
+            .build();
     requireTransferAllowed(reference.versions(), rule);
     return nameRecord.withRule(Optional.of(rule));
   }

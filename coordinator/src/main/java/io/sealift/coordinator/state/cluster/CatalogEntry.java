@@ -27,6 +27,7 @@ import io.sealift.runtime.json.JsonFlag;
 import io.sealift.runtime.json.StrictJson;
 import io.sealift.security.signature.TextSigner;
 import io.sealift.security.signature.TextVerifier;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Comparator;
@@ -82,6 +83,7 @@ public record CatalogEntry(
    * @param unreleased true if the version was not released yet, and otherwise absent. Releases
    *     before 0.3.0 never wrote it
    */
+  @RecordBuilder
   public record ImageDetails(
       ImageId imageId,
       Image.Attributes attributes,
@@ -152,30 +154,33 @@ public record CatalogEntry(
     Version version = Version.of(state, image.version());
     Instant versionCreatedAt =
         new ImageVersions(state, version.id().nameId()).createdAt(version.id());
-    return new ImageDetails(
-        image.imageId(),
-        image.attributes(),
-        ExtendedImageAttributes.of(state, image.imageId()).traits(),
-        image.source(),
-        image.jobId(),
-        image.createdAt(),
-        disks,
-        image.version(),
-        version.label(),
-        version.importedFrom(),
-        version.importer(),
-        version.signatures().isEmpty()
-            ? Optional.empty()
-            : Optional.of(
-                version.signatures().stream()
-                    .limit(MAX_SIGNATURES)
-                    .map(PublisherSignature::value)
-                    .toList()),
-        version.has(Version.Status.UNSIGNED),
-        image.createdAt().isAfter(versionCreatedAt)
-            ? Optional.of(versionCreatedAt)
-            : Optional.empty(),
-        !version.has(Version.Status.RELEASED));
+    return CatalogEntryImageDetailsBuilder.builder()
+        .imageId(image.imageId())
+        .attributes(image.attributes())
+        .traits(ExtendedImageAttributes.of(state, image.imageId()).traits())
+        .source(image.source())
+        .jobId(image.jobId())
+        .createdAt(image.createdAt())
+        .disks(disks)
+        .version(image.version())
+        .label(version.label())
+        .importedFrom(version.importedFrom())
+        .importer(version.importer())
+        .signatures(
+            version.signatures().isEmpty()
+                ? Optional.empty()
+                : Optional.of(
+                    version.signatures().stream()
+                        .limit(MAX_SIGNATURES)
+                        .map(PublisherSignature::value)
+                        .toList()))
+        .unsigned(version.has(Version.Status.UNSIGNED))
+        .versionCreatedAt(
+            image.createdAt().isAfter(versionCreatedAt)
+                ? Optional.of(versionCreatedAt)
+                : Optional.empty())
+        .unreleased(!version.has(Version.Status.RELEASED))
+        .build();
   }
 
   /**

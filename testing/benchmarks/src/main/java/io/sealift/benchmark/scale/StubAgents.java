@@ -10,6 +10,7 @@ import io.sealift.model.SealId;
 import io.sealift.model.StoreId;
 import io.sealift.model.release.ProgramRelease;
 import io.sealift.protocol.message.AgentMessage.AgentRegistered;
+import io.sealift.protocol.message.AgentMessageAgentRegisteredBuilder;
 import io.sealift.protocol.message.CommittedSnapshot;
 import io.sealift.protocol.message.Endpoint;
 import io.sealift.protocol.message.KeyProtection;
@@ -40,32 +41,27 @@ final class StubAgents {
 
   static AgentRegistered registration(
       AgentId agent, RegionId region, int slots, int freeSlots, Instant now) {
-    return new AgentRegistered(
-        agent,
-        region,
-        new StoreIdentity(new StoreId(StoreId.PREFIX + "bench"), Optional.empty()),
-        ProgramRelease.CURRENT,
-        new Endpoint("127.0.0.1", 7001),
-        new Endpoint("127.0.0.1", 7002),
-        Optional.empty(),
-        HASH,
-        "Z3JhbnQ=",
-        "c2lnbg==",
-        slots,
-        freeSlots,
-        false,
-        1L << 40,
-        1L << 41,
-        "native",
-        1_000_000,
-        StoreStatus.directory("/store"),
-        KeyProtection.DEFAULT,
-        now,
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty(),
-        Optional.empty());
+    return AgentMessageAgentRegisteredBuilder.builder()
+        .agentId(agent)
+        .region(region)
+        .store(new StoreIdentity(new StoreId(StoreId.PREFIX + "bench"), Optional.empty()))
+        .program(ProgramRelease.CURRENT)
+        .blockEndpoint(new Endpoint("127.0.0.1", 7001))
+        .controlEndpoint(new Endpoint("127.0.0.1", 7002))
+        .certificateSha256(HASH)
+        .grantPublicKey("Z3JhbnQ=")
+        .signingPublicKey("c2lnbg==")
+        .slots(slots)
+        .freeSlots(freeSlots)
+        .resting(false)
+        .storeFreeBytes(1L << 40)
+        .storeTotalBytes(1L << 41)
+        .sealEngine("native")
+        .sealBytesPerSecond(1_000_000)
+        .storeStatus(StoreStatus.directory("/store"))
+        .keyProtection(KeyProtection.DEFAULT)
+        .at(now)
+        .build();
   }
 
   byte[] randomBytes(int count) {
