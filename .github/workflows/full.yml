@@ -33,7 +33,7 @@ jobs:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
-          # FirstUpgradeIT builds release 0.1.0 from its commit.
+          # The tests of upgrades build earlier releases from their commits.
           fetch-depth: 0
       - uses: ./.github/actions/ci
         with:

@@ -1,6 +1,6 @@
 package io.sealift.client;
 
-import io.sealift.model.release.NewerReleaseException;
+import io.sealift.model.release.ProtocolVersion;
 import io.sealift.model.release.ReleaseHeader;
 import io.sealift.net.dial.Dialer;
 import io.sealift.net.dial.ProxyException;
@@ -256,15 +256,13 @@ public final class ApiClient {
 
   private <A> A decode(ApiRoute<?, A> route, BufferedResponse response) throws IOException {
     try {
-      A answer = ApiJson.decode(response, route.responseType());
+      A answer = ApiJson.decode(response.body(), route.responseType());
       if (!route.method().equals("GET") && !route.isDryRun()) {
-        ApiJson.decode(response, Changed.class)
+        ApiJson.decode(response.body(), Changed.class)
             .consequences()
             .ifPresent(callbacks.onConsequences());
       }
       return answer;
-    } catch (NewerReleaseException e) {
-      throw UpgradeNeededException.toRead("the answer of " + endpoint(), e);
     } catch (IOException e) {
       throw new IOException(
           "cannot read the answer of %s to %s: %s".formatted(endpoint(), route, e.getMessage()), e);
@@ -286,7 +284,9 @@ public final class ApiClient {
                 ? isRetryable(refusal, attempt)
                 : outage.isReached()
                     || (e.getCause() instanceof RestFailure && outage.canRetryFirstContact());
-        if (!isTransient || retries.isTimedOut()) {
+        if (!isTransient
+            || e.getCause() instanceof UpgradeNeededException
+            || retries.isTimedOut()) {
           throw e;
         }
         if (!(e instanceof RestFailure || e.getCause() instanceof RestFailure)) {
@@ -334,7 +334,9 @@ public final class ApiClient {
             date,
             UUID.randomUUID().toString()));
     HttpTarget target = httpTarget();
-    HttpCall call = new HttpCall(method, uri, ReleaseHeader.addedTo(headers), target, timeout);
+    HttpCall call =
+        new HttpCall(
+            method, uri, ReleaseHeader.addedTo(headers, ProtocolVersion.CURRENT), target, timeout);
     // A tunnel needs more round trips than the short limit allows.
     if (!outage.isReached() && tunnels().apiDialer().isEmpty()) {
       Duration connectTimeout = outage.connectTimeout();
@@ -361,6 +363,7 @@ public final class ApiClient {
           shouldDiagnose ? ApiConnectionDiagnosis.findFault(target).orElse(reason(e)) : reason(e),
           e);
     }
+    requireSameProtocol(call, !method.equals("GET") && response.status() < MIN_ERROR_STATUS);
     if (response.status() < MIN_ERROR_STATUS) {
       outage.markReached();
       return response;
@@ -378,6 +381,24 @@ public final class ApiClient {
     throw outage.isReached()
         ? unreachableFailure(String.valueOf(refusal.getMessage()), refusal)
         : neverReachedFailure(String.valueOf(refusal.getMessage()), refusal);
+  }
+
+  /**
+   * Treats a head office with another protocol as unreachable, so that sites can still answer.
+   *
+   * @param hasChanged whether it has carried out a change, because it is too old to check protocols
+   */
+  private static void requireSameProtocol(HttpCall call, boolean hasChanged)
+      throws NoCoordinatorException {
+    Optional<ProtocolVersion.Mismatch> mismatch =
+        ReleaseHeader.findMismatch(call::header, ProtocolVersion.CURRENT, ProtocolVersion.UNNAMED);
+    if (mismatch.isPresent()) {
+      String advice =
+          mismatch.get().advice("this command line", "the head office")
+              + (hasChanged ? "; it has carried out this request" : "");
+      throw new NoCoordinatorException(
+          advice, Optional.empty(), new UpgradeNeededException(advice));
+    }
   }
 
   private boolean switchesToTunnel(HttpTarget target, IOException failure) throws IOException {

@@ -5,9 +5,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.model.release.NewerReleaseException;
-import io.sealift.model.release.ReleaseHeader;
 import io.sealift.model.release.ReleaseNumber;
-import io.sealift.net.http.BufferedResponse;
 import io.sealift.protocol.api.Refusal;
 import io.sealift.protocol.api.RefusalReason;
 import io.sealift.protocol.api.WeeklyHours;
@@ -72,28 +70,6 @@ public final class ApiJson {
       return type.cast(decode(tree, type, "the top level"));
     } catch (JsonProcessingException e) {
       throw new IOException("it is not JSON", e);
-    }
-  }
-
-  /**
-   * Decodes the body of a response.
-   *
-   * @throws NewerReleaseException if the body is unreadable and the server has a newer release
-   */
-  public static <T> T decode(BufferedResponse response, Class<T> type) throws IOException {
-    try {
-      return decode(response.body(), type);
-    } catch (IOException e) {
-      Optional<ReleaseNumber> serverRelease = ReleaseHeader.parseIfNewer(response.release());
-      if (serverRelease.isEmpty()
-          || NewerReleaseException.findIn(e)
-              .flatMap(NewerReleaseException::requiredRelease)
-              .isPresent()) {
-        throw e;
-      }
-      IOException newerRelease = new NewerReleaseException(serverRelease);
-      newerRelease.initCause(e);
-      throw newerRelease;
     }
   }
 

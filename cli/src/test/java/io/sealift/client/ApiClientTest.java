@@ -31,12 +31,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import javax.net.ssl.SSLContext;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Calls of servers that do not answer as a coordinator does. */
 class ApiClientTest {
@@ -214,20 +217,27 @@ class ApiClientTest {
     }
   }
 
-  @Test
-  void anUnreadableAnswerOfANewerServerNamesItsRelease() {
+  @ParameterizedTest
+  @CsvSource({
+    "99.1.0, 99.0.0, this command line has",
+    "0.3.0, '', the head office has Sealift 0.3.0"
+  })
+  void aHeadOfficeWithAnotherProtocolStopsTheCallAtOnce(
+      String release, String protocol, String advice) {
+    AtomicInteger requests = new AtomicInteger();
     ApiClient client =
         clientOf(exchange -> {
-          if (ReleaseHeader.CURRENT_VALUE.equals(
-              exchange.getRequestHeaders().getFirst(ReleaseHeader.NAME))) {
-            exchange.getResponseHeaders().set(ReleaseHeader.NAME, "99.0.0");
-          }
+          requests.incrementAndGet();
+          exchange.getResponseHeaders().set(ReleaseHeader.NAME, release);
+          exchange.getResponseHeaders().set(ReleaseHeader.PROTOCOL, protocol);
           exchange.sendResponseHeaders(200, 2);
           exchange.getResponseBody().write(new byte[] {'{', '}'});
           exchange.close();
         });
 
     assertThatThrownBy(() -> client.call(ImageApi.LIST_IMAGES))
-        .hasMessageContainingAll("needs Sealift 99.0.0", "upgrade Sealift on this machine");
+        .isInstanceOf(NoCoordinatorException.class)
+        .hasMessageContainingAll(advice, "upgrade it to Sealift");
+    assertThat(requests).hasValue(1);
   }
 }

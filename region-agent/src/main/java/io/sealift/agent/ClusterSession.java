@@ -1,6 +1,7 @@
 package io.sealift.agent;
 
 import io.micrometer.core.instrument.MeterRegistry;
+import io.sealift.agent.attempt.ReportFailedException;
 import io.sealift.agent.backup.SiteBackupService;
 import io.sealift.agent.config.RegionAgentSettings;
 import io.sealift.agent.environment.AgentEnvironment;
@@ -26,6 +27,7 @@ import io.sealift.agent.store.StoreException;
 import io.sealift.agent.store.file.AgentIdLock;
 import io.sealift.model.QualifiedAgentId;
 import io.sealift.model.RegionId;
+import io.sealift.model.TraceParent;
 import io.sealift.net.kafka.KafkaHealth;
 import io.sealift.net.kafka.RecordHandler;
 import io.sealift.net.kafka.TopicSubscription;
@@ -33,6 +35,7 @@ import io.sealift.operations.backup.PinnedRecoveryKey;
 import io.sealift.protocol.message.AgentMessage.AgentRegistered;
 import io.sealift.protocol.message.KeyProtection;
 import io.sealift.protocol.message.SnapshotVerificationRange;
+import io.sealift.protocol.message.TaskMessage;
 import io.sealift.protocol.message.UntrustedText;
 import io.sealift.protocol.ticket.CoordinatorTimeEstimator;
 import io.sealift.protocol.view.SiteMessage;
@@ -72,6 +75,7 @@ final class ClusterSession {
   private final KafkaHealth health;
 
   private final List<TopicSubscription> subscriptions = new CopyOnWriteArrayList<>();
+  private final DirectiveListener directives;
   private final TaskConsumer taskConsumer;
   private final Heartbeat heartbeat;
   private final RegionMembership membership;
@@ -124,7 +128,7 @@ final class ClusterSession {
         new TaskConsumer(
             kafka,
             runtime,
-            services.runner()::run,
+            this::runTask,
             new TaskConsumer.Capacity(
                 services.slots(),
                 services.tasksAhead(),
@@ -149,6 +153,16 @@ final class ClusterSession {
     this.renewal =
         certificate.map(clientCertificate ->
             new CertificateRenewal(name, clientCertificate, reporter, runtime));
+    this.directives =
+        new DirectiveListener(
+                services.tickets(),
+                services.directives(),
+                services.acceptance(),
+                local.keyDirectives(),
+                local.time(),
+                runtime)
+            .observedBy(message ->
+                renewal.ifPresent(certificateRenewal -> certificateRenewal.onDirective(message)));
     this.heartbeat =
         new Heartbeat(
             name,
@@ -210,8 +224,14 @@ final class ClusterSession {
     stopMonitor = kafka.monitor(health, reporter.idleState()::isResting, this::onTopicRecreated);
     // Renew first, or the certificate could expire while later steps wait months for an upgrade.
     renewal.ifPresent(CertificateRenewal::start);
+    membership.awaitSameProtocol(
+        runtime,
+        directives::upgradeAdvice,
+        services.endpoints()::localControl,
+        reporter::claim,
+        status::reportWaiting);
     if (services.acceptance().verdict() == StoreAcceptanceTracker.Verdict.UNKNOWN) {
-      status.reportWaiting(services.directives().noStoreReason());
+      status.reportWaiting("no coordinator has accepted the store yet");
     }
     local.registration().awaitAcceptance(services.acceptance(), status::reportWaiting);
     // Read views first: a clone with a duplicate agent id blocks in awaitId, but needs revocations.
@@ -220,7 +240,6 @@ final class ClusterSession {
         local.siteViews().listener(peerListener.andThen(this::onSiteMessage)));
     membership.awaitId(
         runtime, services.endpoints()::localControl, reporter::claim, status::reportWaiting);
-    awaitRingDirective();
     local.keyDirectives().setIgnoreDirectives(false);
     local.keyRingMonitor().start();
     local.siteViews().onJoined();
@@ -274,16 +293,6 @@ final class ClusterSession {
   }
 
   private AgentRegistryUpdater readDirectivesAndAddresses() throws InterruptedException {
-    DirectiveListener directives =
-        new DirectiveListener(
-                services.tickets(),
-                services.directives(),
-                services.acceptance(),
-                local.keyDirectives(),
-                local.time(),
-                runtime)
-            .observedBy(message ->
-                renewal.ifPresent(certificateRenewal -> certificateRenewal.onDirective(message)));
     AgentRegistryUpdater registryUpdater = services.addressListener(directives);
     membershipWorker.repeat(
         AgentRegistryUpdater.REFRESH_INTERVAL,
@@ -326,15 +335,12 @@ final class ClusterSession {
     new RetryLoop(runtime, Backoff.REQUEST).pauseWhile(membership::isRemoved);
   }
 
-  /**
-   * Blocks while the key ring directive is too new for this agent to read. Otherwise the agent
-   * would conclude that its region has no key ring, and might create one.
-   */
-  private void awaitRingDirective() throws InterruptedException {
-    KeyDirectiveTracker keyDirectives = local.keyDirectives();
-    keyDirectives.ringNeedsUpgrade().ifPresent(status::reportWaiting);
-    new RetryLoop(runtime, Backoff.REQUEST)
-        .pauseWhile(() -> keyDirectives.ringNeedsUpgrade().isPresent());
+  private void runTask(TaskMessage task, TraceParent trace, Runnable freeSlot)
+      throws ReportFailedException {
+    // The engine publishes the task again when the protocols are equal.
+    if (directives.upgradeAdvice().isEmpty()) {
+      services.runner().run(task, trace, freeSlot);
+    }
   }
 
   private void reportRemoval() {

@@ -3,9 +3,8 @@ package io.sealift.client.site;
 import io.sealift.client.ApiJson;
 import io.sealift.client.ClientTunnels;
 import io.sealift.client.RestFailure;
-import io.sealift.client.UpgradeNeededException;
 import io.sealift.model.RegionId;
-import io.sealift.model.release.NewerReleaseException;
+import io.sealift.model.release.ProtocolVersion;
 import io.sealift.model.release.ReleaseHeader;
 import io.sealift.net.dial.DialRoute;
 import io.sealift.net.dial.Dialer;
@@ -124,7 +123,11 @@ record SiteConnection(
       HttpTarget agent, ApiRoute<?, ?> route, Map<String, String> headers) {
     URI uri = URI.create("https://" + agent.dialer().endpoint() + route.path());
     return new HttpCall(
-            route.method(), uri, ReleaseHeader.addedTo(headers), agent, RESPONSE_TIMEOUT)
+            route.method(),
+            uri,
+            ReleaseHeader.addedTo(headers, ProtocolVersion.OF_HOSTS),
+            agent,
+            RESPONSE_TIMEOUT)
         .withTcpConnectTimeout(CONNECT_TIMEOUT);
   }
 
@@ -134,9 +137,8 @@ record SiteConnection(
         call.send(body, route.equals(HostApi.FIND_IMAGES) ? MAX_LIST_BYTES : MAX_RESPONSE_BYTES);
     if (response.status() == HttpURLConnection.HTTP_OK) {
       try {
-        return ApiJson.decode(response, route.responseType());
-      } catch (NewerReleaseException e) {
-        throw UpgradeNeededException.toRead("its answer", e);
+        return ApiJson.decode(response.body(), route.responseType());
+
       } catch (IOException e) {
         // Use a generic message, because the decoder's message may quote untrusted text from the
         // agent.

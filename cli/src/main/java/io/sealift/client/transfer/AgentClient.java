@@ -13,6 +13,7 @@ import io.sealift.client.disk.LocalFileException;
 import io.sealift.model.FailureCode;
 import io.sealift.model.FailureException;
 import io.sealift.model.release.NewerReleaseException;
+import io.sealift.model.release.ProtocolVersion;
 import io.sealift.model.release.ReleaseHeader;
 import io.sealift.net.dial.AgentDialers;
 import io.sealift.net.dial.DialRoute;
@@ -276,9 +277,8 @@ public final class AgentClient {
 
   private static <T> T decode(BufferedResponse response, Class<T> type) throws IOException {
     try {
-      return ApiJson.decode(response, type);
-    } catch (NewerReleaseException e) {
-      throw UpgradeNeededException.toRead("the agent's answer", e);
+      return ApiJson.decode(response.body(), type);
+
     } catch (IOException e) {
       throw new IOException("the agent's answer is malformed", e);
     }
@@ -291,7 +291,7 @@ public final class AgentClient {
     return new HttpCall(
         method,
         URI.create("https://" + endpoint + path),
-        ReleaseHeader.addedTo(headers),
+        ReleaseHeader.addedTo(headers, ProtocolVersion.OF_HOSTS),
         target,
         stallTimeout);
   }

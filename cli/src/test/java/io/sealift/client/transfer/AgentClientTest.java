@@ -111,6 +111,6 @@ class AgentClientTest {
   }
 
   private static BufferedResponse received(Object body) throws IOException {
-    return new BufferedResponse(200, ApiJson.encode(body), "", "");
+    return new BufferedResponse(200, ApiJson.encode(body), "");
   }
 }

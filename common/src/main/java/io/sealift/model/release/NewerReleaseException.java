@@ -10,9 +10,7 @@ import java.util.Optional;
  * is meant to be appended to the name of the data: "needs Sealift 0.2.0, not 0.1.0".
  */
 public final class NewerReleaseException extends IOException {
-  /**
-   * The HTTP status that an agent returns if either it or its peer needs a newer Sealift release.
-   */
+  /** The HTTP status that an agent returns if its stored data needs a newer Sealift release. */
   public static final int HTTP_STATUS = 426;
 
   private final transient Optional<ReleaseNumber> requiredRelease;

@@ -16,16 +16,6 @@ public record ProgramRelease(ReleaseNumber version, LocalDate date) {
   /** This program's release. */
   public static final ProgramRelease CURRENT = read();
 
-  private static final int SUPPORTED_MONTHS = 12;
-
-  /**
-   * Whether this release is more than twelve months older than the head office's. Only the release
-   * dates count, not the clock.
-   */
-  public boolean isTooOldFor(ProgramRelease headOffice) {
-    return date.isBefore(headOffice.date.minusMonths(SUPPORTED_MONTHS));
-  }
-
   private static ProgramRelease read() {
     try (InputStream file = ProgramRelease.class.getResourceAsStream("release.properties")) {
       Properties release = new Properties();

@@ -3,47 +3,41 @@ package io.sealift.model.release;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The HTTP header in which clients and servers state their Sealift release, so that a newer release
- * can adapt to an older peer. A server sends the header only if the request had it, which hides the
- * release from port scanners. The value is unauthenticated, so it may affect the wording of an
- * error, but never whether a request is accepted.
+ * The HTTP headers in which Sealift's programs name their release and their protocol. They never
+ * change. A coordinator sends them only if the request had them, which hides the release from port
+ * scanners.
  */
 public final class ReleaseHeader {
   public static final String NAME = "sealift-release";
-  public static final String CURRENT_VALUE = ProgramRelease.CURRENT.version().text();
+  public static final String PROTOCOL = "sealift-protocol";
 
   private ReleaseHeader() {}
 
-  public static Map<String, String> addedTo(Map<String, String> headers) {
+  public static Map<String, String> addedTo(Map<String, String> headers, ProtocolVersion protocol) {
     Map<String, String> result = new TreeMap<>(headers);
-    result.put(NAME, CURRENT_VALUE);
+    result.put(NAME, ProgramRelease.CURRENT.version().text());
+    result.put(PROTOCOL, protocol.toString());
     return result;
   }
 
   /**
-   * Parses the value of a peer's release header. Returns the release if it is newer than this
-   * program's, and empty if it is not, or the value is missing or malformed.
-   */
-  public static Optional<ReleaseNumber> parseIfNewer(@Nullable String value) {
-    return Optional.ofNullable(value)
-        .flatMap(ReleaseNumber::parse)
-        .filter(peer -> peer.isNewerThan(ProgramRelease.CURRENT.version()));
-  }
-
-  /**
-   * Returns a hint to upgrade the server, for appending to an error message. Empty unless the
-   * client runs a newer release.
+   * Compares the protocol in the headers of a request or response with this program's. A peer that
+   * names no release is a user's own client or a proxy, and is not checked.
    *
-   * @param server the server's name in the hint, such as {@code the head office}
-   * @param value the release header of the client's request
+   * @param ifUnnamed the protocol of a peer that names only its release
    */
-  public static Optional<String> upgradeHint(String server, @Nullable String value) {
-    return parseIfNewer(value)
-        .map(client ->
-            "; %s has Sealift %s, and needs an upgrade to %s if the request uses a new feature"
-                .formatted(server, CURRENT_VALUE, client));
+  public static Optional<ProtocolVersion.Mismatch> findMismatch(
+      Function<String, @Nullable String> headers, ProtocolVersion own, ProtocolVersion ifUnnamed) {
+    ProtocolVersion peer =
+        Optional.ofNullable(headers.apply(PROTOCOL))
+            .flatMap(ProtocolVersion::parse)
+            .orElse(ifUnnamed);
+    return Optional.ofNullable(headers.apply(NAME))
+        .flatMap(ReleaseNumber::parse)
+        .flatMap(release -> own.mismatchWith(peer, Optional.of(release)));
   }
 }

@@ -7,8 +7,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * A Sealift release number, such as {@code 0.1.0} or {@code 0.2.0-rc1}. It doubles as the protocol
- * version, so an incompatibility error can name the release to install. Its text is safe to print.
+ * A Sealift release number, such as {@code 0.1.0} or {@code 0.2.0-rc1}. Its text is safe to print.
  */
 public record ReleaseNumber(@JsonValue String text) {
   private static final Pattern PATTERN =

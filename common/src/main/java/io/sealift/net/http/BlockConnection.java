@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.US_ASCII;
 import io.sealift.model.FailureCode;
 import io.sealift.model.FailureException;
 import io.sealift.model.StopSignal;
-import io.sealift.model.release.ReleaseHeader;
 import io.sealift.net.dial.DialedConnection;
 import io.sealift.net.dial.Dialer;
 import io.sealift.protocol.message.Endpoint;
@@ -135,7 +134,6 @@ public final class BlockConnection implements PullConnection {
   public static String formatHead(String method, String path, Endpoint host, String... headers) {
     List<String> lines =
         new ArrayList<>(List.of(method + " " + path + " HTTP/1.1", "Host: " + host));
-    lines.add(ReleaseHeader.NAME + ": " + ReleaseHeader.CURRENT_VALUE);
     for (int i = 0; i < headers.length; i += 2) {
       if (!headers[i + 1].isEmpty()) {
         lines.add(headers[i] + ": " + headers[i + 1]);

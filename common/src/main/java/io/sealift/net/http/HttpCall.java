@@ -2,7 +2,6 @@ package io.sealift.net.http;
 
 import static java.util.Objects.requireNonNull;
 
-import io.sealift.model.release.ReleaseHeader;
 import io.sealift.net.dial.DialedConnection;
 import io.sealift.net.dial.HttpProxy;
 import io.sealift.net.dial.Urls;
@@ -100,8 +99,7 @@ public final class HttpCall implements AutoCloseable {
       byte[] responseBody =
           withDeadline(
               timeout.multipliedBy(BODY_DEADLINE_MULTIPLIER), () -> readAll(maxResponseBytes));
-      return new BufferedResponse(
-          status(), responseBody, header(ReleaseHeader.NAME), header("Location"));
+      return new BufferedResponse(status(), responseBody, header("Location"));
     } catch (IOException e) {
       throw checkInterrupted(e);
     } finally {

@@ -2,7 +2,6 @@ package io.sealift.net.http;
 
 import com.github.benmanes.caffeine.cache.Cache;
 import com.github.benmanes.caffeine.cache.Caffeine;
-import io.sealift.model.release.ReleaseHeader;
 import io.sealift.net.dial.AgentDialers;
 import io.sealift.protocol.message.AgentMessage.AgentRegistered;
 import io.sealift.security.tls.LeafCertificateChecker;
@@ -54,7 +53,7 @@ public final class PinnedTlsClientCache {
     return new HttpCall(
         method,
         URI.create("https://" + agent.controlEndpoint() + path),
-        ReleaseHeader.addedTo(headers),
+        headers,
         new HttpTarget(dialerFactory.apply(agent).control(), socketFactory),
         timeout);
   }

@@ -1,11 +1,17 @@
 package io.sealift.net.kafka;
 
+import io.sealift.model.AgentId;
+import io.sealift.model.QualifiedAgentId;
+import io.sealift.model.release.ProgramRelease;
+import io.sealift.model.release.ProtocolVersion;
 import io.sealift.protocol.message.AgentMessage;
 import io.sealift.protocol.message.AgentMessage.AgentRegistered;
 import io.sealift.protocol.message.AgentRegistry;
+import io.sealift.protocol.message.JsonMessageCodec;
 import io.sealift.protocol.message.MessageFormatException;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.UnaryOperator;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
@@ -65,8 +71,17 @@ public final class AgentRegistrationListener extends AgeAwareRecordHandler {
         agents.unregister(RegionMessageDecoder.agent(record));
         return;
       }
+      boolean hasOtherProtocol = noteProtocol(record, sentAt);
       AgentMessage message = decoder.decode(record);
-
+      // An agent with another protocol must not join. Its other messages still count, because the
+      // topic stores them: for example, where hosts find the site, and the backup of its key ring.
+      if (hasOtherProtocol
+          && (message instanceof AgentRegistered || message instanceof AgentMessage.IdClaimed)) {
+        return;
+      }
+      if (!hasOtherProtocol) {
+        agents.recordSameProtocol(new QualifiedAgentId(message.region(), message.agentId()));
+      }
       if (message instanceof AgentRegistered registration) {
         AgentRegistered agent = correction.apply(registration);
         agents.recordRegistration(agent, sentAt);
@@ -75,9 +90,24 @@ public final class AgentRegistrationListener extends AgeAwareRecordHandler {
       observer.accept(message, sentAt);
     } catch (MessageFormatException e) {
       // Log nothing here: the engine reads the same record, and warns if it is malformed.
-      e.newerReleaseCause()
-          .ifPresent(newerRelease ->
-              agents.recordNewerRelease(Topics.regionOf(record.topic()), newerRelease, sentAt));
     }
+  }
+
+  /** The fields of an agent's messages that no protocol changes. */
+  private record Sender(AgentId agentId, Optional<ProgramRelease> program) {}
+
+  /** Tells the registry if the record's sender has another protocol, and returns whether it has. */
+  private boolean noteProtocol(ConsumerRecord<String, byte[]> record, Instant sentAt)
+      throws MessageFormatException {
+    Optional<ProtocolVersion.Mismatch> mismatch = JsonMessageCodec.findMismatch(record.value());
+    if (mismatch.isPresent()) {
+      Sender sender = JsonMessageCodec.decodePartially(record.value(), Sender.class);
+      agents.recordOtherProtocol(
+          new QualifiedAgentId(Topics.regionOf(record.topic()), sender.agentId()),
+          mismatch.get().protocol(),
+          sender.program(),
+          sentAt);
+    }
+    return mismatch.isPresent();
   }
 }

@@ -59,6 +59,14 @@ public final class RegionMessageDecoder<M extends MessageFromRegion> {
   }
 
   /**
+   * Whether an agent with another protocol has written the record. Such an agent counts as offline,
+   * so its reports decide nothing.
+   */
+  public static boolean hasOtherProtocol(ConsumerRecord<String, byte[]> record) {
+    return record.value() != null && JsonMessageCodec.findMismatch(record.value()).isPresent();
+  }
+
+  /**
    * Returns the agent that a record's key names, in the topic's region.
    *
    * @throws MessageFormatException if the key is not an agent id

@@ -53,19 +53,12 @@ public final class KafkaForwarder implements AutoCloseable {
   public static List<KafkaForwarder> start(TunnelClient tunnels, String brokers) {
     List<Integer> ports =
         Stream.of(brokers.split(",", -1)).map(broker -> Endpoint.parse(broker).port()).toList();
-    // A head office of release 0.2.0 has one broker, and refuses a target that names it.
-    return ports.stream()
-        .map(port ->
-            new KafkaForwarder(
-                tunnels,
-                ports.size() == 1 ? TunnelTarget.KAFKA : TunnelTarget.ofBroker(port),
-                port))
-        .toList();
+    return ports.stream().map(port -> new KafkaForwarder(tunnels, port)).toList();
   }
 
-  private KafkaForwarder(TunnelClient tunnels, TunnelTarget broker, int port) {
+  private KafkaForwarder(TunnelClient tunnels, int port) {
     this.tunnels = tunnels;
-    this.broker = broker;
+    this.broker = TunnelTarget.ofBroker(port);
     this.address = LoopbackSockets.loopbackAddress(port);
     worker.repeat(Duration.ZERO, Duration.ofSeconds(1), this::listen);
   }

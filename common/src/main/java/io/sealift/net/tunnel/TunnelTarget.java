@@ -43,7 +43,7 @@ public record TunnelTarget(
    * that got the challenge.
    */
   String textToSign(String challenge) {
-    // A target without a broker has the text of release 0.2.0, which older coordinators verify.
+    // The text never changes, because a site with another protocol registers through a tunnel.
     return String.join(
             "\n",
             "sealift-tunnel-1",

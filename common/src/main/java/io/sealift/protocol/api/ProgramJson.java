@@ -1,6 +1,7 @@
 package io.sealift.protocol.api;
 
 import io.sealift.model.release.ProgramRelease;
+import io.sealift.model.release.ProtocolVersion;
 
 /**
  * The release of Sealift that a machine runs, as the machine has last reported it.
@@ -13,9 +14,9 @@ public record ProgramJson(String version, String date, ProgramAge age) {
   /** How a machine's Sealift release compares with the head office's. */
   public enum ProgramAge {
     SAME,
-    /** The release is at most twelve months older than the head office's, which is supported. */
+    /** The release is older than the head office's, and works with it. */
     OLDER,
-    /** The machine's Sealift release is more than twelve months older than the head office's. */
+    /** The release has an older protocol than the head office, so the two do not work together. */
     TOO_OLD,
     /** The machine was upgraded before the head office. */
     NEWER
@@ -32,7 +33,9 @@ public record ProgramJson(String version, String date, ProgramAge age) {
   private static ProgramAge ageOf(ProgramRelease program) {
     ProgramRelease current = ProgramRelease.CURRENT;
     if (current.version().isNewerThan(program.version())) {
-      return program.isTooOldFor(current) ? ProgramAge.TOO_OLD : ProgramAge.OLDER;
+      return ProtocolVersion.CURRENT.number().isNewerThan(program.version())
+          ? ProgramAge.TOO_OLD
+          : ProgramAge.OLDER;
     }
     return program.version().isNewerThan(current.version()) ? ProgramAge.NEWER : ProgramAge.SAME;
   }

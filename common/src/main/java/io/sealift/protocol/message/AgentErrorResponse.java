@@ -1,7 +1,6 @@
 package io.sealift.protocol.message;
 
 import io.sealift.model.FailureCode;
-import io.sealift.model.release.NewerReleaseException;
 import io.sealift.runtime.json.ForwardCompatibleJson;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -16,19 +15,12 @@ public record AgentErrorResponse(FailureCode code, String message) {
   private record Fields(FailureCode code, Optional<String> message) {}
 
   /**
-   * Parses the body of an agent's error response. A code that only a newer release knows becomes
-   * {@code NEEDS_UPGRADE}, and keeps its message.
+   * Parses the body of an agent's error response.
    *
    * @throws IOException if the body is not a refusal in JSON
    */
   public static AgentErrorResponse read(String body) throws IOException {
-    try {
-      Fields fields =
-          ForwardCompatibleJson.read(body.getBytes(StandardCharsets.UTF_8), Fields.class);
-      return new AgentErrorResponse(fields.code(), fields.message().orElse(""));
-    } catch (NewerReleaseException e) {
-      return new AgentErrorResponse(
-          FailureCode.NEEDS_UPGRADE, "the agent's answer " + e.getMessage());
-    }
+    Fields fields = ForwardCompatibleJson.read(body.getBytes(StandardCharsets.UTF_8), Fields.class);
+    return new AgentErrorResponse(fields.code(), fields.message().orElse(""));
   }
 }

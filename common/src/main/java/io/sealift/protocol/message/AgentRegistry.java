@@ -3,7 +3,8 @@ package io.sealift.protocol.message;
 import io.sealift.model.AgentId;
 import io.sealift.model.QualifiedAgentId;
 import io.sealift.model.RegionId;
-import io.sealift.model.release.NewerReleaseException;
+import io.sealift.model.release.ProgramRelease;
+import io.sealift.model.release.ProtocolVersion;
 import io.sealift.protocol.message.AgentMessage.AgentRegistered;
 import java.time.Duration;
 import java.time.Instant;
@@ -36,9 +37,11 @@ public class AgentRegistry {
    */
   private final Map<RegionId, Instant> admittedSince = new HashMap<>();
 
-  private final Map<RegionId, UpgradeNeeded> upgradesNeeded = new HashMap<>();
+  private final Map<RegionId, RefusedAgent> refusedAgents = new HashMap<>();
 
-  private record UpgradeNeeded(String reason, Instant at) {}
+  /** The last agent of a region that was heard with another protocol. */
+  private record RefusedAgent(
+      AgentId id, ProtocolVersion protocol, Optional<ProgramRelease> program, Instant at) {}
 
   /**
    * An agent's last registration, which is also its heartbeat.
@@ -61,7 +64,6 @@ public class AgentRegistry {
   }
 
   public synchronized void recordRegistration(AgentRegistered agent, Instant at) {
-    upgradesNeeded.remove(agent.region());
     Map<AgentId, LastRegistration> registrations =
         agentsByRegion.computeIfAbsent(agent.region(), region -> new LinkedHashMap<>());
     boolean isKnown = registrations.remove(agent.agentId()) != null;
@@ -71,28 +73,56 @@ public class AgentRegistry {
   }
 
   /**
-   * Records that a region has sent a message that needs a newer Sealift release, so that users see
-   * the need for an upgrade instead of an offline region.
+   * Records a message of an agent with another protocol, so that users see the need for an upgrade.
+   *
+   * @param program empty if the message is no registration
    */
-  public synchronized void recordNewerRelease(
-      RegionId region, NewerReleaseException cause, Instant at) {
-    String reason = "for region %s, the head office %s".formatted(region, cause.getMessage());
-    upgradesNeeded.put(region, new UpgradeNeeded(reason, at));
+  public synchronized void recordOtherProtocol(
+      QualifiedAgentId agent,
+      ProtocolVersion protocol,
+      Optional<ProgramRelease> program,
+      Instant at) {
+    Optional<ProgramRelease> known =
+        Optional.ofNullable(refusedAgents.get(agent.region()))
+            .filter(earlier -> earlier.protocol().equals(protocol))
+            .flatMap(RefusedAgent::program);
+    refusedAgents.put(
+        agent.region(), new RefusedAgent(agent.agentId(), protocol, program.or(() -> known), at));
   }
 
-  /**
-   * Returns a message that names the release to upgrade to, if the region has recently sent
-   * messages that this release cannot read.
-   */
-  public synchronized Optional<String> needsUpgrade(RegionId region, Instant now) {
-    return Optional.ofNullable(upgradesNeeded.get(region))
-        .filter(upgrade -> admits(region, upgrade.at()))
-        .filter(upgrade ->
-            Duration.between(upgrade.at(), now)
+  /** Records a message of an agent with this program's protocol. */
+  public synchronized void recordSameProtocol(QualifiedAgentId agent) {
+    refusedAgents.computeIfPresent(
+        agent.region(), (_, refused) -> refused.id().equals(agent.agentId()) ? null : refused);
+  }
+
+  /** Returns the mismatch if an agent of the region was recently heard with another protocol. */
+  public synchronized Optional<ProtocolVersion.Mismatch> mismatch(RegionId region, Instant now) {
+    return refusedAgent(region)
+        .filter(agent ->
+            Duration.between(agent.at(), now)
                     .abs()
                     .compareTo(AgentMessage.RESTING_HEARTBEAT_TIMEOUT)
                 <= 0)
-        .map(UpgradeNeeded::reason);
+        .flatMap(agent ->
+            ProtocolVersion.CURRENT.mismatchWith(
+                agent.protocol(), agent.program().map(ProgramRelease::version)));
+  }
+
+  /** Returns the advice for a region with a {@link #mismatch}. It names the release to install. */
+  public Optional<String> needsUpgrade(RegionId region, Instant now) {
+    return mismatch(region, now)
+        .map(mismatch -> mismatch.advice("the head office", "region " + region));
+  }
+
+  /** Returns the release of the region's agent that has another protocol, if it is known. */
+  public synchronized Optional<ProgramRelease> refusedRelease(RegionId region) {
+    return refusedAgent(region).flatMap(RefusedAgent::program);
+  }
+
+  private Optional<RefusedAgent> refusedAgent(RegionId region) {
+    return Optional.ofNullable(refusedAgents.get(region))
+        .filter(agent -> admits(region, agent.at()));
   }
 
   private static boolean tryMakeRoom(Map<AgentId, LastRegistration> registrations, Instant now) {
@@ -202,7 +232,6 @@ public class AgentRegistry {
   }
 
   public synchronized void unregister(QualifiedAgentId agent) {
-    upgradesNeeded.remove(agent.region());
     Optional.ofNullable(agentsByRegion.get(agent.region()))
         .ifPresent(registrations -> registrations.remove(agent.agentId()));
   }

@@ -49,8 +49,7 @@ public sealed interface DirectiveMessage {
    * @param wallClock the coordinator's time of day; absent if it is about {@code at}
    * @param confirmed a time that has certainly been reached, even if the wall clock has jumped
    *     ahead; absent if it equals the wall clock
-   * @param release the coordinator's Sealift release, so that a newer agent can avoid messages that
-   *     the coordinator cannot read
+   * @param release the coordinator's Sealift release
    */
   record TicketKey(
       String coordinatorId,

@@ -6,12 +6,16 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.model.release.NewerReleaseException;
+import io.sealift.model.release.ProtocolVersion;
 import io.sealift.runtime.json.ForwardCompatibleJson;
 import io.sealift.runtime.json.StrictJson;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Writes and reads one family of messages as JSON, with the additional field {@code version}.
@@ -32,11 +36,29 @@ public final class JsonMessageCodec<M> {
       "{\"version\":1".getBytes(StandardCharsets.UTF_8);
   private static final byte[] MESSAGE_PREFIX = "{\"version\":1,".getBytes(StandardCharsets.UTF_8);
 
-  private final ObjectReader reader;
+  /**
+   * The start of each message that depends on the protocol. Its form never changes. The field is
+   * the one by which all releases recognize data that is too new for them.
+   */
+  private static final byte[] STAMPED_PREFIX =
+      "{\"version\":1,\"needsRelease\":\"%s\","
+          .formatted(ProtocolVersion.CURRENT)
+          .getBytes(StandardCharsets.UTF_8);
 
+  private static final Pattern STAMP =
+      Pattern.compile("\\{\"version\":[0-9]+,(?:\"needsRelease\":\"([^\"]*)\")?");
+  private static final int MAX_STAMP_BYTES = 100;
+
+  private final ObjectReader reader;
   private final boolean isFromPeer;
+  private final byte[] prefix;
 
   private JsonMessageCodec(ObjectReader reader, boolean isFromPeer) {
+    this(reader, isFromPeer, MESSAGE_PREFIX);
+  }
+
+  private JsonMessageCodec(ObjectReader reader, boolean isFromPeer, byte[] prefix) {
+    this.prefix = prefix;
     this.isFromPeer = isFromPeer;
     this.reader = reader;
   }
@@ -47,6 +69,33 @@ public final class JsonMessageCodec<M> {
    */
   public static <M> JsonMessageCodec<M> of(Class<M> messageType) {
     return new JsonMessageCodec<>(StrictJson.mapper().readerFor(messageType), false);
+  }
+
+  /**
+   * Creates a codec that stamps each message with this program's {@link ProtocolVersion}, so that a
+   * program with an older protocol cannot act on it.
+   */
+  public static <M> JsonMessageCodec<M> stamping(Class<M> messageType) {
+    return new JsonMessageCodec<>(
+        StrictJson.mapper().readerFor(messageType), false, STAMPED_PREFIX);
+  }
+
+  /**
+   * Compares a message's stamp with this program's protocol, without reading the rest. Empty if the
+   * two are equal, or if the bytes are no message at all.
+   */
+  public static Optional<ProtocolVersion.Mismatch> findMismatch(byte[] bytes) {
+    Matcher stamp =
+        STAMP.matcher(
+            new String(
+                bytes, 0, Math.min(bytes.length, MAX_STAMP_BYTES), StandardCharsets.ISO_8859_1));
+    if (!stamp.lookingAt()) {
+      return Optional.empty();
+    }
+    return (stamp.group(1) == null
+            ? Optional.of(ProtocolVersion.UNNAMED)
+            : ProtocolVersion.parse(stamp.group(1)))
+        .flatMap(protocol -> ProtocolVersion.CURRENT.mismatchWith(protocol, Optional.empty()));
   }
 
   /**
@@ -85,9 +134,9 @@ public final class JsonMessageCodec<M> {
   public byte[] encode(M message) {
     byte[] fields = StrictJson.bytes(message);
     boolean isEmpty = fields.length == "{}".length();
-    byte[] prefix = isEmpty ? EMPTY_MESSAGE_PREFIX : MESSAGE_PREFIX;
-    byte[] bytes = Arrays.copyOf(prefix, prefix.length + fields.length - 1);
-    System.arraycopy(fields, 1, bytes, prefix.length, fields.length - 1);
+    byte[] start = isEmpty ? EMPTY_MESSAGE_PREFIX : prefix;
+    byte[] bytes = Arrays.copyOf(start, start.length + fields.length - 1);
+    System.arraycopy(fields, 1, bytes, start.length, fields.length - 1);
     return bytes;
   }
 
@@ -99,8 +148,10 @@ public final class JsonMessageCodec<M> {
    */
   public M decode(byte[] bytes) throws MessageFormatException {
     try {
-      if (Arrays.mismatch(bytes, MESSAGE_PREFIX) == MESSAGE_PREFIX.length) {
-        return read(withoutVersion(bytes));
+      for (byte[] start : List.of(STAMPED_PREFIX, MESSAGE_PREFIX)) {
+        if (Arrays.mismatch(bytes, start) == start.length) {
+          return read(withoutPrefix(bytes, start));
+        }
       }
       JsonNode node = StrictJson.mapper().readTree(bytes);
       if (!(node instanceof ObjectNode object)) {
@@ -124,8 +175,7 @@ public final class JsonMessageCodec<M> {
   }
 
   /**
-   * Reads only the fields that the class {@code type} declares, and ignores the rest. Used to
-   * answer the sender of a message that only a newer release can decode completely.
+   * Reads only the fields that the class {@code type} declares, and ignores the rest.
    *
    * @throws MessageFormatException if even these fields cannot be read
    */
@@ -144,8 +194,8 @@ public final class JsonMessageCodec<M> {
 
   // Strips the version field from the start of a message. The rest can then be parsed directly,
   // without a JSON tree, in half the time.
-  private static byte[] withoutVersion(byte[] bytes) {
-    byte[] fields = Arrays.copyOfRange(bytes, MESSAGE_PREFIX.length - 1, bytes.length);
+  private static byte[] withoutPrefix(byte[] bytes, byte[] prefix) {
+    byte[] fields = Arrays.copyOfRange(bytes, prefix.length - 1, bytes.length);
     fields[0] = '{';
     return fields;
   }

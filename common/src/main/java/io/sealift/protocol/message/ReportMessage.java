@@ -223,8 +223,7 @@ public sealed interface ReportMessage extends MessageFromRegion {
 
   /**
    * Sends the entries of the site's view for the images of a {@link ManifestPage}, right after that
-   * page. They show whether each version was released, which no manifest can know. Sent only for a
-   * task that has an epoch, because coordinators before release 0.3.0 do not know this message.
+   * page. They show whether each version was released, which no manifest can know.
    */
   record ViewEntriesSeen(AgentId agentId, RegionId region, List<ViewEntry> entries)
       implements ReportMessage {

@@ -11,7 +11,7 @@ import java.util.Optional;
  * @param dispatch how many times the engine has published this task, from 1
  * @param region the region of the agents that may work on the task; other agents refuse it
  * @param epoch the {@link JournalPosition#journal} of the journal that has issued the task; absent
- *     from releases before 0.3.0
+ *     in the tasks that releases before 0.3.0 have left in Kafka
  */
 public record TaskHeader(
     TaskId taskId, int dispatch, CopyJobId jobId, RegionId region, Optional<Long> epoch) {

@@ -171,15 +171,6 @@ public sealed interface TaskMessage {
    */
   record ReadManifests(TaskHeader head, Optional<SnapshotId> after) implements TaskMessage {}
 
-  /**
-   * An agent's placeholder for a received task that only a newer release can parse. It is never
-   * written to Kafka.
-   *
-   * @param needs as in "needs Sealift 0.2.0, not 0.1.0"
-   */
-  @JsonTypeInfo(use = JsonTypeInfo.Id.NONE)
-  record UnknownTask(TaskHeader head, String needs) implements TaskMessage {}
-
   /** What {@link ChangeKey} does. */
   enum KeyAction {
     CREATE,

@@ -1,7 +1,5 @@
 package io.sealift.protocol.ticket;
 
-import io.sealift.model.release.NewerReleaseException;
-
 /**
  * Thrown if a ticket is forged, has expired, is signed by an unknown key, or does not cover the
  * request.
@@ -10,12 +8,5 @@ public final class TicketRefusedException extends Exception {
   /** Creates the exception with a one-line reason, which must not quote the ticket. */
   public TicketRefusedException(String reason) {
     super(reason);
-  }
-
-  /**
-   * Creates the exception for a correctly signed ticket that only a newer Sealift release can use.
-   */
-  TicketRefusedException(NewerReleaseException cause) {
-    super("ticket " + cause.getMessage(), cause);
   }
 }

@@ -1,7 +1,6 @@
 package io.sealift.protocol.ticket;
 
 import io.sealift.model.AccessRight;
-import io.sealift.model.release.NewerReleaseException;
 import io.sealift.protocol.message.DirectiveMessage;
 import io.sealift.runtime.json.ForwardCompatibleJson;
 import io.sealift.security.signature.Ed25519;
@@ -120,7 +119,7 @@ public final class TicketVerifier {
    * segment with the request.
    *
    * @throws TicketRefusedException if the ticket is malformed, was not signed by a trusted key, has
-   *     expired, or needs a withdrawn right or a newer release
+   *     expired, or needs a withdrawn right
    */
   public TransferTicket verify(String text) throws TicketRefusedException {
     if (text.length() > MAX_TICKET_CHARACTERS) {
@@ -138,8 +137,6 @@ public final class TicketVerifier {
     TransferTicket ticket;
     try {
       ticket = ForwardCompatibleJson.read(decode(parts[1]), TransferTicket.class);
-    } catch (NewerReleaseException e) {
-      throw new TicketRefusedException(e);
     } catch (IOException e) {
       throw new TicketRefusedException("ticket is malformed");
     }

@@ -2,7 +2,6 @@ package io.sealift.model.release;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.time.LocalDate;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -24,15 +23,5 @@ class ProgramReleaseTest {
   @ValueSource(strings = {"", "1.2", "1.2.3.4", "1.2.3\n", "99999999999.0.0", "1.2.3-run this"})
   void otherTextsAreNoNumbers(String text) {
     assertThat(ReleaseNumber.parse(text)).isEmpty();
-  }
-
-  @ParameterizedTest
-  @CsvSource({"2028-01-01,false", "2028-01-02,true", "2020-01-01,false"})
-  void aSiteMayBeTwelveMonthsBehind(LocalDate headOffice, boolean isTooOld) {
-    ReleaseNumber any = ProgramRelease.CURRENT.version();
-    assertThat(
-            new ProgramRelease(any, LocalDate.of(2027, 1, 1))
-                .isTooOldFor(new ProgramRelease(any, headOffice)))
-        .isEqualTo(isTooOld);
   }
 }

@@ -3,9 +3,7 @@ package io.sealift.protocol.ticket;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.sealift.model.AccessRight;
 import io.sealift.model.AccountId;
 import io.sealift.model.CopyJobId;
@@ -22,14 +20,9 @@ import io.sealift.protocol.message.DirectiveMessage;
 import io.sealift.protocol.message.PreparedSnapshot;
 import io.sealift.protocol.message.TaskHeader;
 import io.sealift.protocol.message.WrappedKey;
-import io.sealift.runtime.json.StrictJson;
 import io.sealift.runtime.schedule.SystemRuntime;
-import io.sealift.security.signature.Ed25519;
-import java.nio.charset.StandardCharsets;
-import java.security.KeyPair;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Base64;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -270,40 +263,5 @@ class TicketTest {
     assertThatExceptionOfType(TicketRefusedException.class)
         .isThrownBy(() -> verifier.verify(ticket))
         .withMessage(reason);
-  }
-
-  private String withField(String field) {
-    KeyPair keys = Ed25519.newKeyPair();
-    verifier.trust(
-        new DirectiveMessage.TicketKey(
-            "c2",
-            Ed25519.encode(keys.getPublic()),
-            NOW,
-            Optional.empty(),
-            Optional.empty(),
-            ProgramRelease.CURRENT.version()),
-        Duration.ZERO);
-    Base64.Encoder base64 = Base64.getUrlEncoder().withoutPadding();
-    ObjectNode ticket = StrictJson.mapper().valueToTree(PULL);
-    String text =
-        Ed25519.keyIdOf(keys.getPublic())
-            + "."
-            + base64.encodeToString(StrictJson.bytes(ticket.put(field, "99.0.0")));
-    return text
-        + "."
-        + base64.encodeToString(
-            Ed25519.sign(keys.getPrivate(), text.getBytes(StandardCharsets.US_ASCII)));
-  }
-
-  @Test
-  void aNewerTicketWorksOrNamesItsRelease() throws TicketRefusedException {
-    assertThat(verifier.verify(withField("later"))).isEqualTo(PULL);
-    assertThatThrownBy(() -> verifier.verify(withField("type")))
-        .hasMessageStartingWith("ticket needs a newer Sealift");
-    String newer = withField("needsRelease");
-    assertThatThrownBy(() -> verifier.verify(newer))
-        .hasMessageStartingWith("ticket needs Sealift 99.0.0");
-    assertThatThrownBy(() -> verifier.verify(newer.replaceFirst("\\.e", ".f")))
-        .hasMessage("ticket's signature does not match");
   }
 }

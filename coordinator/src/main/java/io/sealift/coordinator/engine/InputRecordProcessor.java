@@ -166,11 +166,7 @@ final class InputRecordProcessor {
       return;
     }
     deadlines.put(RecordKeyDecoder.position(record), deadline);
-    try {
-      decider.command(changes, command(record), now);
-    } catch (MessageFormatException e) {
-      UnsupportedInputHandler.refuseCommand(record.value(), e, changes);
-    }
+    decider.command(changes, command(record), now);
   }
 
   /** Returns the earliest deadline of the batch's commands. */
@@ -232,9 +228,9 @@ final class InputRecordProcessor {
   }
 
   /**
-   * Decides a record from an agent, or skips it if the region has exceeded its rate limit. Skipping
-   * is safe: agents repeat their own messages, and the engine publishes a task again if no report
-   * arrives.
+   * Decides a record from an agent, or skips it if the region has exceeded its rate limit or has
+   * another protocol. Skipping is safe: agents repeat their own messages, and the engine publishes
+   * a task again if no report arrives.
    */
   @SuppressWarnings("checkstyle:IllegalCatch") // Rate-limits exceptions caused by a site.
   private void decideSiteRecord(
@@ -244,9 +240,10 @@ final class InputRecordProcessor {
       metrics.countSetAside();
       return;
     }
-    if (Region.of(changes.state(), Topics.regionOf(record.topic()))
-        .filter(Region::isRemoved)
-        .isPresent()) {
+    if (RegionMessageDecoder.hasOtherProtocol(record)
+        || Region.of(changes.state(), Topics.regionOf(record.topic()))
+            .filter(Region::isRemoved)
+            .isPresent()) {
       return;
     }
     BatchChanges.Savepoint savepoint = changes.savepoint();
@@ -264,15 +261,10 @@ final class InputRecordProcessor {
   private void dispatchSiteRecord(
       ConsumerRecord<String, byte[]> record, BatchChanges changes, Instant now)
       throws MessageFormatException {
-    try {
-      if (Topics.isRegistrations(record.topic())) {
-        decideAgentRecord(record, changes, now);
-      } else {
-        decideReport(reportDecoder.decode(record), changes, now);
-      }
-    } catch (MessageFormatException e) {
-      UnsupportedInputHandler.asFailure(record, e)
-          .ifPresent(failed -> decideReport(failed, changes, now));
+    if (Topics.isRegistrations(record.topic())) {
+      decideAgentRecord(record, changes, now);
+    } else {
+      decideReport(reportDecoder.decode(record), changes, now);
     }
   }
 

@@ -50,7 +50,8 @@ import org.slf4j.LoggerFactory;
 public final class OutboxMessageFactory {
   private static final Logger LOGGER = LoggerFactory.getLogger(OutboxMessageFactory.class);
   private final Topics topics;
-  private final JsonMessageCodec<TaskMessage> taskCodec = JsonMessageCodec.of(TaskMessage.class);
+  private final JsonMessageCodec<TaskMessage> taskCodec =
+      JsonMessageCodec.stamping(TaskMessage.class);
   private final JsonMessageCodec<DirectiveMessage> directiveCodec =
       JsonMessageCodec.of(DirectiveMessage.class);
   private final JsonMessageCodec<ArchivedJobOrOperation> archiveCodec =

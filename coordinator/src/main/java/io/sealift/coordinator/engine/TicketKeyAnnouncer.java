@@ -59,6 +59,8 @@ public final class TicketKeyAnnouncer implements AutoCloseable {
   private final Topics topics;
   private final JsonMessageCodec<DirectiveMessage> codec =
       JsonMessageCodec.of(DirectiveMessage.class);
+  private final JsonMessageCodec<DirectiveMessage> announcementCodec =
+      JsonMessageCodec.stamping(DirectiveMessage.class);
   private final TopicWriter producer;
   private final Supplier<TicketKey> ticketKey;
   private final ExpiredDirectiveFinder expiredDirectives;
@@ -132,7 +134,10 @@ public final class TicketKeyAnnouncer implements AutoCloseable {
    * @throws IOException if Kafka refuses the record, or does not accept it in time
    */
   public void publish(DirectiveMessage message) throws IOException, InterruptedException {
-    send(message.key(), codec.encode(message));
+    // Only the announcement is stamped. An agent of 0.3.0 stops using a key whose directive it
+    // cannot
+    // read, and would refuse its hosts.
+    send(message.key(), (message instanceof TicketKey ? announcementCodec : codec).encode(message));
   }
 
   private void send(String key, byte @Nullable [] value) throws IOException, InterruptedException {

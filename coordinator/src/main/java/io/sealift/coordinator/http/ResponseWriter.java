@@ -1,6 +1,7 @@
 package io.sealift.coordinator.http;
 
 import io.sealift.model.AccountId;
+import io.sealift.model.release.ProtocolVersion;
 import io.sealift.model.release.ReleaseHeader;
 import io.sealift.net.server.ConnectionGuard;
 import io.sealift.net.server.FairShareLimiter;
@@ -76,7 +77,11 @@ final class ResponseWriter {
 
   private static HttpServerResponse withCommonHeaders(HttpExchange exchange) {
     if (exchange.request().headers().contains(ReleaseHeader.NAME)) {
-      exchange.request().response().putHeader(ReleaseHeader.NAME, ReleaseHeader.CURRENT_VALUE);
+      exchange
+          .request()
+          .response()
+          .headers()
+          .addAll(ReleaseHeader.addedTo(Map.of(), ProtocolVersion.CURRENT));
     }
     return exchange
         .request()

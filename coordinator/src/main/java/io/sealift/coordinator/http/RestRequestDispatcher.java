@@ -12,10 +12,10 @@ import io.sealift.coordinator.http.RestAuthenticator.Caller;
 import io.sealift.coordinator.policy.Revisions;
 import io.sealift.model.AccessRight;
 import io.sealift.model.IdSource;
+import io.sealift.model.release.ProtocolVersion;
 import io.sealift.model.release.ReleaseHeader;
 import io.sealift.protocol.api.ErrorJson;
 import io.sealift.protocol.api.Refusal;
-import io.sealift.protocol.api.RefusalReason;
 import io.sealift.protocol.api.RefusedException;
 import io.sealift.protocol.api.Remedy;
 import io.sealift.runtime.json.StrictJson;
@@ -59,6 +59,7 @@ record RestRequestDispatcher(
     RequestHead head;
     RequestedChange change;
     try {
+      requireSameProtocol(request);
       head = RequestHead.of(exchange, BodyFormat.JSON, spec.maxBodyBytes());
       Set<String> allowedParameters = new HashSet<>(spec.query());
       if (AccessKeyRestrictions.allowsImpersonation(spec.action())) {
@@ -95,6 +96,18 @@ record RestRequestDispatcher(
           Refusal refusal = RequestPipeline.refusal(exchange, failure);
           return new ErrorResponse(
               refusal.code().name(), change.addTo(response(exchange, refusal)));
+        });
+  }
+
+  /**
+   * Refuses a command line with another protocol. The refusal is that of an outage, so the commands
+   * that a site can answer still work.
+   */
+  private static void requireSameProtocol(HttpServerRequest request) {
+    ReleaseHeader.findMismatch(request::getHeader, ProtocolVersion.CURRENT, ProtocolVersion.UNNAMED)
+        .ifPresent(mismatch -> {
+          throw RefusedException.unavailable(
+              "coordinator", mismatch.advice("the head office", "this command line"));
         });
   }
 
@@ -239,32 +252,7 @@ record RestRequestDispatcher(
     pipeline.write(exchange, response(exchange, refusal));
   }
 
-  /**
-   * Adds upgrade advice to an error if a newer client may have used a path or field that this
-   * server does not know. Otherwise the user would suspect a missing object or a typo.
-   */
-  private static Refusal forNewerClient(Refusal refusal, String advice) {
-    boolean mayBeNew =
-        switch (refusal.code()) {
-          case INVALID, METHOD_NOT_ALLOWED -> refusal.reason().publishedName().isEmpty();
-          case NOT_FOUND -> refusal.field().equals("path");
-          default -> false;
-        };
-    return mayBeNew
-        ? new Refusal(
-            RefusalReason.INVALID,
-            refusal.field(),
-            List.of(refusal.text() + advice),
-            refusal.remedy())
-        : refusal;
-  }
-
-  private static Response response(HttpExchange exchange, Refusal original) {
-    Refusal refusal =
-        ReleaseHeader.upgradeHint(
-                "the head office", exchange.request().getHeader(ReleaseHeader.NAME))
-            .map(advice -> forNewerClient(original, advice))
-            .orElse(original);
+  private static Response response(HttpExchange exchange, Refusal refusal) {
     int status = refusal.code().status();
     return new Response.Json(
         status,

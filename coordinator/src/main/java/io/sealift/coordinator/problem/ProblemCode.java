@@ -301,17 +301,16 @@ public enum ProblemCode {
   /// Subject: `cluster`. Severity: warning.
   CLOCK_JUMPED,
 
-  /// Sites or hosts run a [release of Sealift](docs/reference/mixed-releases.md) that is over
-  /// twelve months behind the head office. [Upgrade them](docs/guides/upgrade.md).
+  /// A site or hosts run a release that does not work with the head office. They keep reading, but
+  /// a site gets no new versions, and a host cannot report. [Upgrade them](docs/guides/upgrade.md).
   ///
-  /// Subject: `cluster` for sites, or account/`hosts`. Severity: critical. Also shown to the hosts'
-  /// account.
+  /// Subject: region, or account/`hosts`. Severity: critical. Also shown to the hosts' account.
   PROGRAM_TOO_OLD,
 
-  /// Sites or hosts run a newer release than the head office. [Upgrade the head
+  /// A site runs a newer release, which does not work with the head office. [Upgrade the head
   /// office](docs/guides/upgrade.md).
   ///
-  /// Subject: `cluster` or region. Severity: warning, but critical if the region must wait.
+  /// Subject: region. Severity: critical.
   PROGRAM_TOO_NEW,
 
   /// A [backup](docs/guides/backup.md) could not be made or kept. Remove the cause that `status`

@@ -133,6 +133,11 @@ final class ProblemFinding {
     return owner.equals(Optional.of(account));
   }
 
+  boolean hasOtherProtocol() {
+    return region.isPresent()
+        && (code == ProblemCode.PROGRAM_TOO_OLD || code == ProblemCode.PROGRAM_TOO_NEW);
+  }
+
   boolean isIn(RegionId regionId) {
     return region.equals(Optional.of(regionId));
   }

@@ -156,7 +156,7 @@ public final class ProblemMonitor implements AutoCloseable {
       new UnreleasedNameChecks(state).check(findings);
       capacity.check(state, regionJsons, local.backups().bytesForRemoteSites(), findings);
       hosts.check(state, findings);
-      ReleaseSkewChecks.check(state, regionJsons, regions.agents(now), findings);
+      OldHostChecks.check(state, findings);
       ClusterChecks.checkClocks(state, regions.agents(), now, monotonicClock.instant(), findings);
       ClusterChecks.checkRestore(state, findings);
       local

@@ -11,6 +11,8 @@ import io.sealift.coordinator.state.RegionStore;
 import io.sealift.coordinator.state.Restore;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.RegionId;
+import io.sealift.model.release.ProgramRelease;
+import io.sealift.model.release.ProtocolVersion;
 import io.sealift.protocol.api.KeyProtectionJson;
 import io.sealift.protocol.api.KeyRingCondition;
 import io.sealift.protocol.api.RegionJson;
@@ -63,10 +65,10 @@ record RegionChecks(
         RegionJsonMapper.writeProblem(agents.aliveIn(region.region(), now));
     checkStore(writeProblem);
     checkKeys();
-    if (region.agents() == 0) {
-      agents
-          .needsUpgrade(region.region(), now)
-          .ifPresentOrElse(this::reportTooNew, () -> reportNoAgent(agents, now));
+    Optional<ProtocolVersion.Mismatch> mismatch = agents.mismatch(region.region(), now);
+    mismatch.ifPresent(this::reportMismatch);
+    if (region.agents() == 0 && mismatch.isEmpty()) {
+      reportNoAgent(agents, now);
     }
     agents.cloneIn(region.region(), now).ifPresent(this::reportClone);
     agents.aliveIn(region.region(), now).stream()
@@ -140,7 +142,6 @@ record RegionChecks(
                     region.region(),
                     ProblemCode.NO_AGENT,
                     ProblemCode.SITE_CANNOT_WRITE,
-                    ProblemCode.PROGRAM_TOO_NEW,
                     ProblemCode.STORE_UNKNOWN)
                 .or(ProblemFinding::cutsOffAll)
                 .or(ClusterChecks.suspensionOf(state, region.region()))
@@ -174,9 +175,15 @@ record RegionChecks(
                 .formatted(claim.agentId(), claim.heldAt().orElseThrow(), claim.address()));
   }
 
-  private void reportTooNew(String reason) {
-    add(ProblemCode.PROGRAM_TOO_NEW, "%s waits for an upgrade of the head office")
-        .detail("The reason: %s. Its hosts still read, but copies wait.".formatted(reason));
+  private void reportMismatch(ProtocolVersion.Mismatch mismatch) {
+    (mismatch.isPeerNewer()
+            ? add(ProblemCode.PROGRAM_TOO_NEW, "%s waits for an upgrade of the head office")
+            : add(
+                ProblemCode.PROGRAM_TOO_OLD,
+                "%s needs Sealift " + ProgramRelease.CURRENT.version()))
+        .detail(
+            "Its hosts still read, but it counts as offline: %s."
+                .formatted(mismatch.advice("the head office", "region " + region.region())));
   }
 
   private void reportNoAgent(LiveAgents agents, Instant now) {

@@ -117,7 +117,8 @@ record ReplicationRuleChecks(
                     : Optional.empty())
             .textUnderCause(cause ->
                 switch (cause.code) {
-                  case NO_AGENT -> Optional.of(version + " waits for it");
+                  case NO_AGENT, PROGRAM_TOO_OLD, PROGRAM_TOO_NEW ->
+                      Optional.of(version + " waits for it");
                   case HEAD_OFFICE_CUT_OFF -> Optional.of(version + " waits for them");
                   default -> Optional.empty();
                 })

@@ -23,13 +23,19 @@ final class RootCauseAnalysis {
 
   private RootCauseAnalysis() {}
 
-  /** Matches the findings with these codes, in any region. */
+  /**
+   * Matches the findings with these codes, in any region. {@code NO_AGENT} also matches a site with
+   * another protocol, because that site counts as offline.
+   */
   static Predicate<ProblemFinding> any(ProblemCode... codes) {
-    return finding -> List.of(codes).contains(finding.code);
+    List<ProblemCode> wanted = List.of(codes);
+    return finding ->
+        wanted.contains(finding.code)
+            || (wanted.contains(ProblemCode.NO_AGENT) && finding.hasOtherProtocol());
   }
 
   static Predicate<ProblemFinding> in(RegionId region, ProblemCode... codes) {
-    return finding -> finding.isIn(region) && List.of(codes).contains(finding.code);
+    return any(codes).and(finding -> finding.isIn(region));
   }
 
   /** Matches the findings that prevent a region from sending and receiving images. */
@@ -37,7 +43,6 @@ final class RootCauseAnalysis {
     return in(
         region,
         ProblemCode.NO_AGENT,
-        ProblemCode.PROGRAM_TOO_NEW,
         ProblemCode.STORE_MISSING,
         ProblemCode.STORE_UNAVAILABLE,
         ProblemCode.KEYS_UNAVAILABLE,

@@ -58,7 +58,9 @@ public final class ProgressReportConsumer extends AgeAwareRecordHandler {
   /** Applies one record. Unreadable records are skipped. */
   @Override
   public void handle(ConsumerRecord<String, byte[]> record) {
-    if (record.value() == null || !bucket.tryAdmit(record)) {
+    if (record.value() == null
+        || !bucket.tryAdmit(record)
+        || RegionMessageDecoder.hasOtherProtocol(record)) {
       return;
     }
     try {

@@ -340,15 +340,11 @@ public final class ViewSyncTracker {
     waiters.removeIf(waiter -> waiter.completion().isDone());
   }
 
-  /**
-   * Whether a running agent of the region takes announced positions, and has not confirmed this
-   * one.
-   */
+  /** Whether a running agent of the region has not confirmed this position. */
   public boolean lacksPosition(RegionId region, JournalPosition position, Instant now) {
     return agents.aliveIn(region, now).stream()
-        .filter(agent -> agent.epoch().isPresent())
         .anyMatch(agent ->
-            agent.epoch().get() != position.journal()
+            !agent.epoch().equals(Optional.of(position.journal()))
                 || !agent
                     .seen()
                     .map(SignedJournalPosition::position)

@@ -66,6 +66,7 @@ public final class RegionJsonMapper {
     return agents.aliveIn(region, now).stream()
         .map(AgentRegistered::program)
         .reduce((left, right) -> left.version().isNewerThan(right.version()) ? right : left)
+        .or(() -> agents.refusedRelease(region))
         .or(() -> RegionAbsence.of(state, region).flatMap(RegionAbsence::program))
         .or(() ->
             agents.of(region).stream()

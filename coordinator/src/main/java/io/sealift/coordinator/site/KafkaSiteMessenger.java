@@ -8,12 +8,14 @@ import io.sealift.coordinator.policy.CatalogPolicy;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.RegionId;
+import io.sealift.model.release.ProtocolVersion;
 import io.sealift.net.kafka.TopicClients;
 import io.sealift.net.kafka.TopicWriter;
 import io.sealift.net.kafka.Topics;
 import io.sealift.protocol.message.AgentMessage;
 import io.sealift.protocol.message.JsonMessageCodec;
 import io.sealift.protocol.view.SiteMessage;
+import io.sealift.protocol.view.ViewMessage;
 import io.sealift.runtime.schedule.RoleRuntime;
 import io.sealift.runtime.schedule.Worker;
 import java.time.Duration;
@@ -52,7 +54,7 @@ public final class KafkaSiteMessenger implements ViewPublisher.StateSource, Auto
   private static final Duration MAX_PAUSE = Duration.ofSeconds(2);
 
   private final Topics topics;
-  private final JsonMessageCodec<SiteMessage> codec = JsonMessageCodec.of(SiteMessage.class);
+  private final JsonMessageCodec<SiteMessage> codec = JsonMessageCodec.stamping(SiteMessage.class);
   private final Worker viewWorker;
   private final Worker rollCallWorker;
   private final TopicWriter producer;
@@ -152,7 +154,13 @@ public final class KafkaSiteMessenger implements ViewPublisher.StateSource, Auto
                 .log("site view not sent");
           }
         };
-    var record = new ProducerRecord<>(topics.views(region), message.key(), codec.encode(message));
+    // Each protocol has its own keys for the view, so that a site with an older one keeps its last
+    // view. An agent of 0.3.0 would refuse all hosts if it could not read a record with its keys.
+    String key =
+        message instanceof ViewMessage
+            ? ProtocolVersion.CURRENT + "/" + message.key()
+            : message.key();
+    var record = new ProducerRecord<>(topics.views(region), key, codec.encode(message));
     return !producer.send(record).whenComplete(logFailure).isCompletedExceptionally();
   }
 

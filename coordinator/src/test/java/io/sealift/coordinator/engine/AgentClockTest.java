@@ -49,7 +49,7 @@ class AgentClockTest {
   private int slotsAfterRegistration(Duration clockError) {
     Instant said = NOW.plus(clockError);
     byte[] registration =
-        JsonMessageCodec.of(AgentMessage.class)
+        JsonMessageCodec.stamping(AgentMessage.class)
             .encode(TestAgents.agent("south-1", SOUTH, 4, 4, said));
     ConsumerRecord<String, byte[]> record =
         new ConsumerRecord<>(

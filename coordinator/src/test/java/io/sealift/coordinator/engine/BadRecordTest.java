@@ -13,6 +13,7 @@ import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.AccountId;
 import io.sealift.model.RandomIdSource;
 import io.sealift.model.RegionId;
+import io.sealift.model.release.ProtocolVersion;
 import io.sealift.net.kafka.Topics;
 import io.sealift.protocol.message.JobEventMessage;
 import java.time.Instant;
@@ -24,10 +25,10 @@ import java.util.stream.Stream;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * What must not be on the engine's input topics: it changes nothing, throws nothing, and goes to
@@ -40,6 +41,7 @@ class BadRecordTest {
   private static final String HEAD =
       "\"head\":{\"taskId\":\"t-1\",\"dispatch\":1,\"jobId\":\"j-1\",\"region\":\"south\"},"
           + "\"attempt\":\"a-1\",\"agentId\":\"south-1\"";
+  private static final String STAMP = "\"needsRelease\":\"" + ProtocolVersion.CURRENT + "\",";
   private static final String REQUEST =
       "{\"version\":1,\"requestToken\":\"t\",\"region\":\"south\",\"imageId\":\"m-1\",\"targets\":[]}";
 
@@ -117,7 +119,10 @@ class BadRecordTest {
             Topics.DEFAULT.commands(),
             Topics.DEFAULT.reports(SOUTH),
             AGENTS)) {
-      for (String text : texts()) {
+      boolean isOfSite = topic.endsWith("." + SOUTH);
+      for (String plain : texts()) {
+        String text =
+            isOfSite ? plain.replaceFirst("^\\{\"version\":[0-9]+,", "$0" + STAMP) : plain;
         records.add(
             Arguments.of(
                 topic, text.substring(0, Math.min(60, text.length())), text.getBytes(UTF_8)));
@@ -167,26 +172,12 @@ class BadRecordTest {
     return changes;
   }
 
-  @Test
-  void aCommandOfANewerReleaseIsAnswered() {
-    String command =
-        "{\"version\":1,\"commandId\":\"c\",\"account\":\"alice\",\"command\":{\"type\":\"next\"}}";
+  @ParameterizedTest
+  @ValueSource(strings = {"", "\"needsRelease\":\"99.0.0\","})
+  void aReportWithAnotherProtocolDecidesNothingAndIsNoFault(String stamp) {
+    String report = "{\"version\":1," + stamp + "\"type\":\"next\"," + HEAD + "}";
 
-    assertThat(decide(Topics.DEFAULT.commands(), command).records().values())
-        .singleElement()
-        .asString()
-        .contains("needs a newer Sealift");
+    assertThat(decide(Topics.DEFAULT.reports(SOUTH), report).records()).isEmpty();
     assertThat(inputs.deadLetters()).isEmpty();
-  }
-
-  @Test
-  void aReportOfANewerReleaseIsNoFaultUnlessItNamesAnotherRegion() {
-    String report = "{\"version\":1,\"type\":\"next\"," + HEAD + "}";
-
-    assertThat(decide(Topics.DEFAULT.reports(SOUTH), report).fencedResults()).isEqualTo(1);
-    assertThat(inputs.deadLetters()).isEmpty();
-
-    decide(Topics.DEFAULT.reports(new RegionId("west")), report);
-    assertThat(inputs.deadLetters()).hasSize(1);
   }
 }

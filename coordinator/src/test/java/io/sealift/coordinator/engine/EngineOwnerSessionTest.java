@@ -383,7 +383,7 @@ class EngineOwnerSessionTest {
     comes(
         new TopicPartition(Topics.DEFAULT.agents(SOUTH), 0),
         "agent-1",
-        JsonMessageCodec.of(AgentMessage.class).encode(agent));
+        JsonMessageCodec.stamping(AgentMessage.class).encode(agent));
   }
 
   @Test

@@ -79,7 +79,7 @@ class HostileRecordsTest {
                 revision));
     return !decide(
             Topics.DEFAULT.reports(region),
-            JsonMessageCodec.of(ReportMessage.class).encode(report),
+            JsonMessageCodec.stamping(ReportMessage.class).encode(report),
             at)
         .isEmpty();
   }

@@ -65,7 +65,7 @@ final class AgentTopicConsumersTest {
 
   private static byte[] agent() {
     AgentRegistered agent = TestAgents.agent("east-1", EAST, 4, 4, NOW);
-    return JsonMessageCodec.of(AgentMessage.class).encode(agent);
+    return JsonMessageCodec.stamping(AgentMessage.class).encode(agent);
   }
 
   @Test
@@ -148,7 +148,8 @@ final class AgentTopicConsumersTest {
     consumer.handle(record(AGENTS, "east-1", agent(), now));
     RegionId west = new RegionId("west");
     byte[] other =
-        JsonMessageCodec.of(AgentMessage.class).encode(TestAgents.agent("west-1", west, 4, 4, NOW));
+        JsonMessageCodec.stamping(AgentMessage.class)
+            .encode(TestAgents.agent("west-1", west, 4, 4, NOW));
     consumer.handle(record(Topics.DEFAULT.agents(west), "west-1", other, now));
     assertThat(agents.all()).extracting(AgentRegistered::region).containsExactly(west);
 
@@ -189,7 +190,7 @@ final class AgentTopicConsumersTest {
 
   private static byte[] running(String job, String agent) {
     TaskHeader head = new TaskHeader(new TaskId("t-1"), 1, new CopyJobId(job), EAST);
-    return JsonMessageCodec.of(ReportMessage.class).encode(running(head, agent));
+    return JsonMessageCodec.stamping(ReportMessage.class).encode(running(head, agent));
   }
 
   private static AttemptsRunning running(TaskHeader head, String agent) {

@@ -91,8 +91,8 @@ class TunnelTest {
   private final BlockingQueue<SiteMessage> calls = new LinkedBlockingQueue<>();
   private final TlsCertificate authority =
       CertificateAuthority.create("sealift-ca-1", Instant.now(), Duration.ofDays(1));
-  private final ServerSocket target = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
-  private final Endpoint listener = new Endpoint("127.0.0.1", target.getLocalPort());
+  private final ServerSocket target = new ServerSocket(0, 50, InetAddress.ofLiteral("127.0.0.2"));
+  private final Endpoint listener = new Endpoint("127.0.0.2", target.getLocalPort());
   private final Path directory;
   private final ApiFixture api;
 
@@ -420,10 +420,8 @@ class TunnelTest {
   @Tag("gate")
   @SuppressWarnings("try") // The forwarders only have to run.
   void aSecondAgentTakesOverKafkasLocalPort() throws Exception {
-    int port;
-    try (ServerSocket free = new ServerSocket(0)) {
-      port = free.getLocalPort();
-    }
+    // The broker has this port on another loopback address.
+    int port = target.getLocalPort();
     try (var first = KafkaForwarder.start(holder("agent-west"), "localhost:" + port).get(0)) {
       assertForwards(port);
       try (var second = KafkaForwarder.start(holder("agent-west"), "localhost:" + port).get(0)) {

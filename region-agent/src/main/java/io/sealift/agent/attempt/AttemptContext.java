@@ -162,7 +162,6 @@ public final class AttemptContext implements StopSignal {
     }
     dependencies.fence().requireCurrent(head);
     if (policy != StopPolicy.NEVER) {
-      dependencies.directives().requireReadable(head.jobId());
       TargetDirective.State targetState = dependencies.directives().of(head.jobId()).state();
       if (targetState == TargetDirective.State.CANCELLED) {
         throw new FailureException(FailureCode.CANCELLED, "the target was cancelled");

@@ -4,10 +4,7 @@ import io.sealift.agent.rate.RateLimiter;
 import io.sealift.agent.rate.RegionRateLimiter;
 import io.sealift.agent.rate.SendRateLimiter;
 import io.sealift.model.CopyJobId;
-import io.sealift.model.FailureCode;
-import io.sealift.model.FailureException;
 import io.sealift.model.RegionId;
-import io.sealift.model.release.NewerReleaseException;
 import io.sealift.protocol.message.DirectiveMessage;
 import io.sealift.protocol.message.DirectiveMessage.JobDirectives;
 import io.sealift.protocol.message.TargetDirective;
@@ -15,7 +12,6 @@ import io.sealift.runtime.schedule.Time;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The current directives for this region's targets, and one rate limiter per target that all its
@@ -27,8 +23,6 @@ public final class TargetDirectives {
   private final Map<CopyJobId, TargetDirective> directives = new ConcurrentHashMap<>();
   private final Map<CopyJobId, RateLimiter> rateLimiters = new ConcurrentHashMap<>();
 
-  private final Map<String, String> unreadableDirectives = new ConcurrentHashMap<>();
-  private final String regionKey;
   private final RegionRateLimiter regionLimit;
   private final SendRateLimiter sendLimit;
   private volatile Optional<RegionId> hub = Optional.empty();
@@ -38,17 +32,12 @@ public final class TargetDirectives {
     this.regionLimit = new RegionRateLimiter(time);
     this.sendLimit = new SendRateLimiter(time::nanoTime);
     this.region = region;
-    this.regionKey =
-        new DirectiveMessage.RegionDirective(
-                region, Optional.empty(), Optional.empty(), Optional.empty())
-            .key();
   }
 
   /**
    * Applies the newest directives for a job. They take effect in running attempts within 100 ms.
    */
   public void apply(JobDirectives jobDirectives) {
-    unreadableDirectives.remove(jobDirectives.key());
     TargetDirective directive = jobDirectives.targets().getOrDefault(region, TargetDirective.RUN);
     if (directive.equals(TargetDirective.RUN)) {
       directives.remove(jobDirectives.jobId());
@@ -69,52 +58,6 @@ public final class TargetDirectives {
       regionLimit.setLimit(directive.bytesPerSecond());
       sendLimit.setLimit(directive.sendBytesPerSecond());
       hub = directive.via();
-      unreadableDirectives.remove(regionKey);
-    }
-  }
-
-  /**
-   * Blocks the copies that an unreadable directive applies to, because it may be a cancellation or
-   * a rate limit. Called when the directive with this Kafka record key needs a newer Sealift
-   * release.
-   */
-  public void markNeedsUpgrade(String key, NewerReleaseException cause) {
-    unreadableDirectives.put(key, String.valueOf(cause.getMessage()));
-  }
-
-  /**
-   * Unblocks the copies that were stopped by {@link #markNeedsUpgrade}. Called when the unreadable
-   * directive with this Kafka record key is removed.
-   */
-  public void clearNeedsUpgrade(String key) {
-    unreadableDirectives.remove(key);
-  }
-
-  /**
-   * Returns a status message that explains why the agent has not learned yet which store belongs to
-   * its region.
-   */
-  public String noStoreReason() {
-    @Nullable String upgradeMessage =
-        unreadableDirectives.get(DirectiveMessage.StoreAccepted.KEY_PREFIX + region);
-    return upgradeMessage == null
-        ? "no coordinator has accepted the store yet"
-        : "for the directive about its store, region %s %s".formatted(region, upgradeMessage);
-  }
-
-  /**
-   * Checks that this agent can read the directives for the job and for its region.
-   *
-   * @throws FailureException with {@code NEEDS_UPGRADE} if one of them needs a newer Sealift
-   *     release
-   */
-  public void requireReadable(CopyJobId job) throws FailureException {
-    @Nullable String upgradeMessage =
-        unreadableDirectives.getOrDefault(job.value(), unreadableDirectives.get(regionKey));
-    if (upgradeMessage != null) {
-      throw new FailureException(
-          FailureCode.NEEDS_UPGRADE,
-          "for a directive, region %s %s".formatted(region, upgradeMessage));
     }
   }
 

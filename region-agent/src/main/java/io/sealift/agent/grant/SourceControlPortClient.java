@@ -171,8 +171,6 @@ public final class SourceControlPortClient {
                   body.getBytes(StandardCharsets.UTF_8), FingerprintQuestion.class)
               .question();
       return question.length > 0 ? Optional.of(question) : Optional.empty();
-    } catch (NewerReleaseException e) {
-      throw needsUpgrade("the source's question", e);
     } catch (IOException e) {
       throw new FailureException(FailureCode.UNSUPPORTED, "the source's question is malformed", e);
     }
@@ -250,8 +248,6 @@ public final class SourceControlPortClient {
       return grantKeys
           .open(grant, ticket)
           .orElseThrow(() -> unreachable(agent, "cannot open the grant for " + grant.sealId()));
-    } catch (NewerReleaseException e) {
-      throw needsUpgrade("the grant of agent " + agent, e);
     } catch (IOException e) {
       throw unreachable(agent, "its grant is malformed");
     }
@@ -281,11 +277,6 @@ public final class SourceControlPortClient {
     } catch (IOException e) {
       return unreachable(agent, "its refusal is malformed");
     }
-  }
-
-  private static FailureException needsUpgrade(String subject, NewerReleaseException cause) {
-    return new FailureException(
-        FailureCode.NEEDS_UPGRADE, subject + " " + cause.getMessage(), cause);
   }
 
   private static FailureException unreachable(AgentId agent, String reason) {

@@ -7,6 +7,7 @@ import io.sealift.model.AccessRight;
 import io.sealift.model.CopyJobId;
 import io.sealift.model.KeyId;
 import io.sealift.model.RegionId;
+import io.sealift.model.release.ReleaseNumber;
 import io.sealift.net.kafka.AgeAwareRecordHandler;
 import io.sealift.protocol.message.DirectiveMessage;
 import io.sealift.protocol.message.DirectiveMessage.JobDirectives;
@@ -22,6 +23,7 @@ import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.jspecify.annotations.Nullable;
@@ -42,6 +44,7 @@ public final class DirectiveListener extends AgeAwareRecordHandler {
   private final KeyDirectiveTracker keyDirectives;
   private final CoordinatorTimeEstimator timeEstimator;
   private Consumer<DirectiveMessage> observer = message -> {};
+  private volatile Optional<String> upgradeAdvice = Optional.empty();
 
   /**
    * Counters for detecting stopped coordinators. {@code missed.get(a).get(b)} is the number of
@@ -78,12 +81,12 @@ public final class DirectiveListener extends AgeAwareRecordHandler {
   public void handle(ConsumerRecord<String, byte[]> record) {
     String key = String.valueOf(record.key());
     byte @Nullable [] value = record.value();
-    if (value == null) {
-      directives.clearNeedsUpgrade(key);
-    }
     try {
       if (value != null) {
-        DirectiveMessage message = decode(key, value);
+        if (key.startsWith(TicketKey.KEY_PREFIX) && isFromOtherProtocol(value)) {
+          return;
+        }
+        DirectiveMessage message = codec.decode(value);
         if (!message.key().equals(key)) {
           // Reject a directive under the wrong Kafka record key, because its tombstone would never
           // remove it.
@@ -109,21 +112,25 @@ public final class DirectiveListener extends AgeAwareRecordHandler {
   }
 
   /**
-   * Decodes a directive. If the value needs a newer Sealift release, uses the Kafka record key to
-   * determine which access right, job or encryption key to block.
+   * Returns the release to install if the newest announcement of a coordinator has another
+   * protocol. Such an announcement is no contact with the head office, and its key verifies no
+   * ticket.
    */
-  private DirectiveMessage decode(String key, byte[] value) throws MessageFormatException {
-    try {
-      return codec.decode(value);
-    } catch (MessageFormatException e) {
-      if (e.newerReleaseCause().isPresent() && key.startsWith(RightWithdrawn.KEY_PREFIX)) {
-        return new RightWithdrawn(
-            new AccessRight(key.substring(RightWithdrawn.KEY_PREFIX.length())));
-      }
-      e.newerReleaseCause().ifPresent(cause -> directives.markNeedsUpgrade(key, cause));
-      e.newerReleaseCause().ifPresent(cause -> keyDirectives.markNeedsUpgrade(key, cause));
-      throw e;
-    }
+  public Optional<String> upgradeAdvice() {
+    return upgradeAdvice;
+  }
+
+  /** The field of an announcement that no protocol changes. */
+  private record Announcer(ReleaseNumber release) {}
+
+  private boolean isFromOtherProtocol(byte[] announcement) throws MessageFormatException {
+    var release =
+        Optional.of(JsonMessageCodec.decodePartially(announcement, Announcer.class).release());
+    Optional<String> advice =
+        JsonMessageCodec.findMismatch(announcement)
+            .map(mismatch -> mismatch.withRelease(release).advice("this site", "the head office"));
+    upgradeAdvice = advice;
+    return advice.isPresent();
   }
 
   /**

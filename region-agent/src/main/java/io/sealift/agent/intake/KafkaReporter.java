@@ -47,8 +47,9 @@ public final class KafkaReporter implements Reporter, AutoCloseable {
   private static final int MAX_DAMAGE_REPORTS = 1000;
 
   private final JsonMessageCodec<ReportMessage> reportCodec =
-      JsonMessageCodec.of(ReportMessage.class);
-  private final JsonMessageCodec<AgentMessage> agentCodec = JsonMessageCodec.of(AgentMessage.class);
+      JsonMessageCodec.stamping(ReportMessage.class);
+  private final JsonMessageCodec<AgentMessage> agentCodec =
+      JsonMessageCodec.stamping(AgentMessage.class);
   private final BlockingQueue<ReportMessage> damageReports =
       new LinkedBlockingQueue<>(MAX_DAMAGE_REPORTS);
   private final Set<String> failingTopics = ConcurrentHashMap.newKeySet();

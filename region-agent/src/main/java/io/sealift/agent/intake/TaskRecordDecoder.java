@@ -6,7 +6,6 @@ import io.micrometer.core.instrument.Timer;
 import io.sealift.model.RegionId;
 import io.sealift.protocol.message.JsonMessageCodec;
 import io.sealift.protocol.message.MessageFormatException;
-import io.sealift.protocol.message.TaskHeader;
 import io.sealift.protocol.message.TaskMessage;
 import io.sealift.runtime.telemetry.MetricNames;
 import java.time.InstantSource;
@@ -42,7 +41,7 @@ public final class TaskRecordDecoder {
       if (record.value() == null) {
         throw new MessageFormatException("task is empty");
       }
-      TaskMessage task = decode(record.value());
+      TaskMessage task = codec.decode(record.value());
       if (!task.head().region().equals(region)) {
         throw new MessageFormatException("task is for another region");
       }
@@ -58,23 +57,6 @@ public final class TaskRecordDecoder {
           .addKeyValue("reason", e.getMessage())
           .log("task rejected");
       return Optional.empty();
-    }
-  }
-
-  /**
-   * The task fields that are the same in all Sealift releases, and so can be read even from a newer
-   * task format.
-   */
-  private record StableTaskFields(TaskHeader head) {}
-
-  private TaskMessage decode(byte[] value) throws MessageFormatException {
-    try {
-      return codec.decode(value);
-    } catch (MessageFormatException e) {
-      String upgradeMessage =
-          String.valueOf(e.newerReleaseCause().orElseThrow(() -> e).getMessage());
-      return new TaskMessage.UnknownTask(
-          JsonMessageCodec.decodePartially(value, StableTaskFields.class).head(), upgradeMessage);
     }
   }
 }

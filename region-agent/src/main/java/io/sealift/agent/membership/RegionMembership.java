@@ -5,12 +5,16 @@ import io.sealift.agent.transfer.SourceAgentSelector;
 import io.sealift.model.AgentId;
 import io.sealift.model.FailureCode;
 import io.sealift.model.QualifiedAgentId;
+import io.sealift.protocol.message.AgentMessage;
 import io.sealift.protocol.message.AgentMessage.AgentRegistered;
 import io.sealift.protocol.message.AgentMessage.IdClaimed;
 import io.sealift.protocol.message.Endpoint;
 import io.sealift.protocol.message.StoreStatus;
 import io.sealift.protocol.message.UntrustedText;
 import io.sealift.protocol.view.SiteMessage.ClaimAnswered;
+import io.sealift.runtime.schedule.Backoff;
+import io.sealift.runtime.schedule.RetryLoop;
+import io.sealift.runtime.schedule.RoleRuntime;
 import io.sealift.runtime.schedule.Time;
 import java.time.Duration;
 import java.util.Optional;
@@ -90,8 +94,7 @@ public final class RegionMembership {
       } else if (tries >= CLAIMS_BEFORE_NOTICE) {
         onWaiting.accept("no coordinator has granted the agent's id yet");
       }
-      sendClaim.accept(
-          new IdClaimed(self.agentId(), self.region(), machineId, address.get(), holder));
+      sendClaim.accept(claim(address.get()));
       if (time.awaitDone(responseReceived, Duration.ofSeconds(1))) {
         responseReceived = new CompletableFuture<>();
       }
@@ -124,6 +127,29 @@ public final class RegionMembership {
 
   public boolean isRemoved() {
     return sources.agents().isRemoved(self.region());
+  }
+
+  /**
+   * Blocks while the head office has another protocol, so that the agent serves its hosts as if it
+   * were offline. A claim each minute lets the head office name this site.
+   */
+  public void awaitSameProtocol(
+      RoleRuntime runtime,
+      Supplier<Optional<String>> upgradeAdvice,
+      Supplier<Endpoint> address,
+      Consumer<IdClaimed> sendClaim,
+      Consumer<String> onWaiting)
+      throws InterruptedException {
+    while (upgradeAdvice.get().isPresent()) {
+      upgradeAdvice.get().ifPresent(onWaiting);
+      sendClaim.accept(claim(address.get()));
+      new RetryLoop(runtime, Backoff.NEARBY, AgentMessage.RESTING_HEARTBEAT_INTERVAL)
+          .pauseWhile(() -> upgradeAdvice.get().isPresent());
+    }
+  }
+
+  private IdClaimed claim(Endpoint address) {
+    return new IdClaimed(self.agentId(), self.region(), machineId, address, idHolder);
   }
 
   private Optional<String> singleAgentConflict(Predicate<AgentId> takesPrecedence) {

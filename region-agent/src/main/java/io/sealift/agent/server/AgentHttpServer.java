@@ -2,7 +2,6 @@ package io.sealift.agent.server;
 
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelOption;
-import io.sealift.model.release.ReleaseHeader;
 import io.sealift.net.dial.LoopbackSockets;
 import io.sealift.net.server.ConnectionGuard;
 import io.sealift.net.server.ConnectionLimitingTransport;
@@ -102,13 +101,6 @@ public abstract class AgentHttpServer {
       connection.requestReceived();
       limitBuffersOfTunnel(connection.channel());
       request.response().endHandler(ignored -> connection.responseSent());
-      if (request.headers().contains(ReleaseHeader.NAME)) {
-        // Set the release header last, because building an error response clears the headers.
-        request
-            .response()
-            .headersEndHandler(ignored ->
-                request.response().headers().set(ReleaseHeader.NAME, ReleaseHeader.CURRENT_VALUE));
-      }
       requestHandler.handle(request);
     });
   }

@@ -10,7 +10,6 @@ import io.sealift.model.FailureCode;
 import io.sealift.model.FailureException;
 import io.sealift.model.TraceParent;
 import io.sealift.model.release.NewerReleaseException;
-import io.sealift.model.release.ReleaseHeader;
 import io.sealift.protocol.api.ErrorJson;
 import io.sealift.protocol.api.RefusedException;
 import io.sealift.protocol.message.AgentErrorResponse;
@@ -71,17 +70,6 @@ public final class AgentResponseWriter {
   public void refuse(HttpRefusalException refusal) {
     TraceScope.run(trace, () -> logRefusal(refusal));
     end(refusal.status(), "text/plain; charset=utf-8", refusal.line());
-  }
-
-  /**
-   * Responds to an unknown URL path. If the client runs another release, the error says so, because
-   * the client could mistake a plain 404 for a missing image.
-   */
-  public void refuseUnknownPath() {
-    ReleaseHeader.upgradeHint("this site", request.getHeader(ReleaseHeader.NAME))
-        .ifPresentOrElse(
-            advice -> fail(RefusedException.invalid("", "the path is unknown" + advice)),
-            () -> refuse(new HttpRefusalException(404, "no such resource")));
   }
 
   private void logRefusal(HttpRefusalException refusal) {

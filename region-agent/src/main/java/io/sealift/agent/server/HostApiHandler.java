@@ -15,7 +15,8 @@ import io.sealift.model.FailureException;
 import io.sealift.model.SnapshotId;
 import io.sealift.model.StopSignal;
 import io.sealift.model.TraceParent;
-import io.sealift.model.release.NewerReleaseException;
+import io.sealift.model.release.ProtocolVersion;
+import io.sealift.model.release.ReleaseHeader;
 import io.sealift.net.server.ConnectionGuard;
 import io.sealift.operations.audit.AuditTrail;
 import io.sealift.protocol.api.ApiRoute;
@@ -179,8 +180,6 @@ public final class HostApiHandler {
   private static <T> T parse(byte[] body, Class<T> type) {
     try {
       return ForwardCompatibleJson.read(body, type);
-    } catch (NewerReleaseException e) {
-      throw RefusedException.invalid("", "for this request, the site " + e.getMessage());
     } catch (IOException e) {
       throw RefusedException.invalid("", JsonErrorMessages.explain(e));
     }
@@ -215,6 +214,12 @@ public final class HostApiHandler {
     <T> T run(Function<HostAccessKey, T> operation) {
       String outcome = "refused";
       try {
+        ReleaseHeader.findMismatch(
+                request::getHeader, ProtocolVersion.OF_HOSTS, ProtocolVersion.FIRST_OF_HOSTS)
+            .ifPresent(mismatch -> {
+              throw RefusedException.unavailable(
+                  "", mismatch.advice("region " + authorizer.region(), "this host"));
+            });
         HostAccessKey key =
             authorizer.authenticate(
                 proof.orElseThrow(() ->

@@ -7,7 +7,6 @@ import io.sealift.model.IdSource;
 import io.sealift.model.SnapshotId;
 import io.sealift.model.StopSignal;
 import io.sealift.model.TraceParent;
-import io.sealift.model.release.NewerReleaseException;
 import io.sealift.protocol.message.Endpoint;
 import io.sealift.protocol.message.SegmentTransferHandshake;
 import io.sealift.protocol.message.TransferMode;
@@ -144,8 +143,6 @@ public final class TransferSetupHandler {
       throws HttpRefusalException {
     try {
       return ForwardCompatibleJson.read(body, SegmentTransferHandshake.Start.class);
-    } catch (NewerReleaseException e) {
-      throw new HttpRefusalException(400, "for this transfer, the site " + e.getMessage());
     } catch (IOException e) {
       throw new HttpRefusalException(400, "the body is malformed");
     }

@@ -4,7 +4,6 @@ import io.sealift.model.ReadableTime;
 import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotId;
 import io.sealift.model.digest.DiskDigest;
-import io.sealift.model.release.NewerReleaseException;
 import io.sealift.protocol.api.RefusalReason;
 import io.sealift.protocol.api.RefusedException;
 import io.sealift.protocol.message.AgentMessage;
@@ -49,7 +48,6 @@ public final class HostAuthorizer {
   private volatile Optional<AnnouncedPosition> announcedPosition = Optional.empty();
   private volatile Optional<TextSigner> signer = Optional.empty();
   private volatile Optional<Instant> joinedAt = Optional.empty();
-  private volatile Optional<NewerReleaseException> newerReleaseError = Optional.empty();
   private volatile boolean isCaughtUp;
   private volatile BooleanSupplier isDisconnected = () -> false;
 
@@ -237,23 +235,8 @@ public final class HostAuthorizer {
   }
 
   private SiteView usableView() {
-    Optional<NewerReleaseException> error = newerReleaseError;
-    if (error.isPresent()) {
-      throw RefusedException.unavailable(
-          "",
-          "for its images and access keys, region %s %s"
-              .formatted(region, error.get().getMessage()));
-    }
-    return view.orElseThrow(this::noViewException);
-  }
 
-  /**
-   * Makes all host requests fail with {@code error}, or serves them again if it is empty. Used when
-   * only a newer Sealift can read the newest view. That view might revoke any right, so falling
-   * back to the previous view is not safe.
-   */
-  void refuseAll(Optional<NewerReleaseException> error) {
-    newerReleaseError = error;
+    return view.orElseThrow(this::noViewException);
   }
 
   private RefusedException noViewException() {

@@ -4,17 +4,14 @@ import io.sealift.model.AccountId;
 import io.sealift.model.ImageId;
 import io.sealift.model.SnapshotId;
 import io.sealift.model.digest.DiskDigest;
-import io.sealift.model.release.NewerReleaseException;
 import io.sealift.protocol.api.ImageJson;
 import io.sealift.protocol.api.Refusal;
-import io.sealift.protocol.api.RefusalReason;
 import io.sealift.protocol.message.JsonErrorMessages;
 import io.sealift.protocol.view.HostAccessKey;
 import io.sealift.protocol.view.SiteImage;
 import io.sealift.protocol.view.ViewMessage.ImageWithReaders;
 import io.sealift.protocol.view.ViewMessage.ViewPage;
 import io.sealift.runtime.json.ForwardCompatibleJson;
-import io.sealift.runtime.json.StrictJson;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -70,53 +67,23 @@ record IndexedViewPage(ViewPage page, List<Entry> images) {
     return new IndexedViewPage(page, List.copyOf(entries));
   }
 
-  /**
-   * Parses one image. An image that needs a newer release stays in the index, so that it does not
-   * look deleted.
-   */
   private static Entry parseEntry(ImageWithReaders rawImage) throws IOException {
     String json = rawImage.image().text();
-    try {
-      SiteImage siteImage =
-          ForwardCompatibleJson.read(json.getBytes(StandardCharsets.UTF_8), SiteImage.class);
-      ImageJson image = siteImage.image();
-      return new Entry(
-          rawImage,
-          image.owner(),
-          image.name(),
-          ids(image.imageId(), siteImage.replaces()),
-          image.disks().stream().map(ImageJson.ImageDisk::snapshotId).toList(),
-          image.disks().stream().map(ImageJson.ImageDisk::digest).toList(),
-          siteImage.refusal(),
-          siteImage.highestNumber() > image.version());
-    } catch (NewerReleaseException e) {
-      StableEntryFields siteImage = StrictJson.readLenient(json, StableEntryFields.class);
-      StableImageFields image = siteImage.image();
-      String reason = "for this image, the site's agent " + e.getMessage();
-      return new Entry(
-          rawImage,
-          image.owner(),
-          image.name(),
-          ids(image.imageId(), siteImage.replaces()),
-          image.disks().stream().map(StableDiskFields::snapshotId).toList(),
-          List.of(),
-          Optional.of(Refusal.of(RefusalReason.UNAVAILABLE, "", reason)),
-          true);
-    }
+    SiteImage siteImage =
+        ForwardCompatibleJson.read(json.getBytes(StandardCharsets.UTF_8), SiteImage.class);
+    ImageJson image = siteImage.image();
+    return new Entry(
+        rawImage,
+        image.owner(),
+        image.name(),
+        ids(image.imageId(), siteImage.replaces()),
+        image.disks().stream().map(ImageJson.ImageDisk::snapshotId).toList(),
+        image.disks().stream().map(ImageJson.ImageDisk::digest).toList(),
+        siteImage.refusal(),
+        siteImage.highestNumber() > image.version());
   }
 
   private static List<ImageId> ids(ImageId imageId, List<ImageId> replaced) {
     return Stream.concat(Stream.of(imageId), replaced.stream()).toList();
   }
-
-  /**
-   * The fields that an image entry has in every release, which can be read even if a newer release
-   * wrote the entry.
-   */
-  private record StableEntryFields(StableImageFields image, List<ImageId> replaces) {}
-
-  private record StableImageFields(
-      ImageId imageId, AccountId owner, String name, List<StableDiskFields> disks) {}
-
-  private record StableDiskFields(SnapshotId snapshotId) {}
 }

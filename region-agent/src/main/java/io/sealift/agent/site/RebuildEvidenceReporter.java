@@ -33,7 +33,7 @@ public record RebuildEvidenceReporter(Reporter delegate, HostAuthorizer authoriz
       publishRevocations(manifestsRead);
     }
     delegate.publish(message);
-    if (message instanceof ReportMessage.ManifestPage page && page.head().epoch().isPresent()) {
+    if (message instanceof ReportMessage.ManifestPage page) {
       publishViewEntries(page);
     }
   }

@@ -1,6 +1,5 @@
 package io.sealift.agent.site;
 
-import io.sealift.model.release.NewerReleaseException;
 import io.sealift.protocol.view.SiteMessage;
 import io.sealift.protocol.view.ViewMessage;
 import io.sealift.protocol.view.ViewMessage.ViewHead;
@@ -22,27 +21,7 @@ final class SiteViewAssembler {
   private Optional<SiteView> view = Optional.empty();
   private Optional<AnnouncedPosition> announcedPosition = Optional.empty();
 
-  /**
-   * The parts of the view (head or pages) that only a newer Sealift release can parse: the parse
-   * error, by Kafka record key.
-   */
-  private final Map<String, NewerReleaseException> unreadableParts = new HashMap<>();
-
-  void markNeedsUpgrade(String key, NewerReleaseException cause) {
-    unreadableParts.put(key, cause);
-  }
-
-  /** Returns the error if a part of the newest view can only be read by a newer release. */
-  Optional<NewerReleaseException> newerReleaseError() {
-    Stream<String> pages =
-        pendingHead.stream().flatMap(head -> head.pages().keySet().stream()).map(ViewPage::key);
-    return Stream.concat(Stream.of(ViewHead.KEY), pages)
-        .flatMap(key -> Stream.ofNullable(unreadableParts.get(key)))
-        .findFirst();
-  }
-
   void add(SiteMessage message) {
-    unreadableParts.remove(message.key());
     switch (message) {
       case ViewPage page ->
           receivedPages.put(

@@ -54,14 +54,12 @@ final class SiteViewListener implements RecordHandler {
       assembler.add(message);
       observer.accept(message);
     } catch (MessageFormatException e) {
-      e.newerReleaseCause()
-          .ifPresent(cause -> assembler.markNeedsUpgrade(String.valueOf(record.key()), cause));
       LOGGER.atWarn().addKeyValue("reason", e.getMessage()).log("part of the view skipped");
     }
     // Apply a view only after reading the topic to its end, because earlier records may describe a
     // stale view that compaction has not removed yet.
     if (isCaughtUp) {
-      apply(ViewHead.KEY.equals(record.key()));
+      apply(String.valueOf(record.key()).endsWith(ViewHead.KEY));
     }
   }
 
@@ -92,6 +90,5 @@ final class SiteViewListener implements RecordHandler {
       authorizer.setAnnouncedPosition(assembler.announcedPosition());
       requestReport.run();
     }
-    authorizer.refuseAll(assembler.newerReleaseError());
   }
 }

@@ -3,7 +3,6 @@ package io.sealift.agent.task;
 import io.sealift.agent.attempt.AttemptContext;
 import io.sealift.agent.attempt.ReportFailedException;
 import io.sealift.agent.kms.KeyAuditContext;
-import io.sealift.model.FailureCode;
 import io.sealift.model.FailureException;
 import io.sealift.protocol.message.ReportMessage.AttemptReport;
 import io.sealift.protocol.message.TaskMessage;
@@ -39,11 +38,6 @@ public final class TaskHandlerRegistry implements TaskHandler<TaskMessage> {
   @Override
   public AttemptReport run(AttemptContext context, TaskMessage task)
       throws FailureException, ReportFailedException {
-    if (task instanceof TaskMessage.UnknownTask unknown) {
-      throw new FailureException(
-          FailureCode.NEEDS_UPGRADE,
-          "for this task, agent %s %s".formatted(context.agentId(), unknown.needs()));
-    }
     return Objects.requireNonNull(handlers.get(task.getClass())).run(context, task);
   }
 }

@@ -5,7 +5,6 @@ import io.sealift.model.FailureException;
 import io.sealift.model.RegionId;
 import io.sealift.model.StopSignal;
 import io.sealift.model.digest.Hashes;
-import io.sealift.model.release.NewerReleaseException;
 import io.sealift.net.server.ConnectionGuard;
 import io.sealift.protocol.message.AgentMessage.AgentRegistered;
 import io.sealift.protocol.ticket.TicketRefusedException;
@@ -29,8 +28,7 @@ public record TicketAuthorizer(
   /**
    * Returns the request's ticket, which must be of this kind and for this region.
    *
-   * @throws HttpRefusalException with 401 if the ticket is missing, invalid or for something else,
-   *     or {@link NewerReleaseException#HTTP_STATUS} if it needs a newer release
+   * @throws HttpRefusalException with 401 if the ticket is missing, invalid or for something else
    */
   public <T extends TransferTicket> T require(HttpServerRequest request, Class<T> kind)
       throws HttpRefusalException {
@@ -42,9 +40,7 @@ public record TicketAuthorizer(
       ConnectionGuard.connectionOf(request).markAuthenticated(holderOf(ticket));
       return kind.cast(ticket);
     } catch (TicketRefusedException e) {
-      int status =
-          NewerReleaseException.findIn(e).isPresent() ? NewerReleaseException.HTTP_STATUS : 401;
-      throw new HttpRefusalException(status, String.valueOf(e.getMessage()));
+      throw new HttpRefusalException(401, String.valueOf(e.getMessage()));
     }
   }
 
@@ -52,8 +48,7 @@ public record TicketAuthorizer(
    * Parses a JSON request body, after checking that it has the SHA-256 hash that the request's
    * ticket names.
    *
-   * @throws HttpRefusalException with 401 for another hash, 400 for malformed JSON, or {@link
-   *     NewerReleaseException#HTTP_STATUS} if the body needs a newer release
+   * @throws HttpRefusalException with 401 for another hash, or 400 for malformed JSON
    */
   public static <T> T parseBody(String sha256, byte[] body, Class<T> type)
       throws HttpRefusalException {
@@ -62,9 +57,6 @@ public record TicketAuthorizer(
     }
     try {
       return ForwardCompatibleJson.read(body, type);
-    } catch (NewerReleaseException e) {
-      throw new HttpRefusalException(
-          NewerReleaseException.HTTP_STATUS, "the request " + e.getMessage());
     } catch (IOException e) {
       throw new HttpRefusalException(400, "the body is malformed");
     }

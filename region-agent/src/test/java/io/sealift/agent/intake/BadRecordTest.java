@@ -2,21 +2,18 @@ package io.sealift.agent.intake;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import io.sealift.agent.attempt.TargetDirectives;
 import io.sealift.agent.kms.local.KeyDirectiveTracker;
 import io.sealift.agent.store.StoreAcceptanceTracker;
-import io.sealift.model.CopyJobId;
 import io.sealift.model.RegionId;
 import io.sealift.model.StoreId;
 import io.sealift.net.kafka.AgentRegistrationListener;
 import io.sealift.net.kafka.Topics;
 import io.sealift.protocol.message.AgentRegistry;
 import io.sealift.protocol.message.StoreIdentity;
-import io.sealift.protocol.message.TaskMessage;
 import io.sealift.protocol.ticket.CoordinatorTimeEstimator;
 import io.sealift.protocol.ticket.TicketVerifier;
 import io.sealift.runtime.schedule.SystemRuntime;
@@ -43,7 +40,7 @@ class BadRecordTest {
       new StoreIdentity(new StoreId("st-1"), Optional.empty());
   private static final String TASK =
       "{\"version\":1,\"type\":\"delete-snapshots\",\"head\":{\"taskId\":\"t-1\",\"dispatch\":1,"
-          + "\"jobId\":\"j-1\",\"region\":\"south\"},\"snapshots\":[\"s-1\"]}";
+          + "\"jobId\":\"j-1\",\"region\":\"south\"},\"snapshots\":[\"s-1\"],\"unfinished\":[]}";
 
   private final MeterRegistry meters = new SimpleMeterRegistry();
   private final AgentRegistrationListener agents =
@@ -120,27 +117,13 @@ class BadRecordTest {
   }
 
   @Test
-  void aTaskOfANewKindIsTakenForItsHead() {
-    byte[] task = TASK.replace("delete-snapshots", "compress-snapshots").getBytes(UTF_8);
+  void aTaskThatAnEarlierReleaseHasLeftIsReadButNotOneOfALaterProtocol() {
+    String later = TASK.replaceFirst(",", ",\"needsRelease\":\"99.0.0\",");
+    String topic = Topics.DEFAULT.copyTasks(SOUTH);
 
-    assertThat(tasks.read(new ConsumerRecord<>(Topics.DEFAULT.copyTasks(SOUTH), 0, 7, "t-1", task)))
-        .hasValueSatisfying(read -> assertThat(read).isInstanceOf(TaskMessage.UnknownTask.class));
-  }
-
-  @Test
-  void aDirectiveWithANewStateHoldsOnlyItsJobUntilItIsReplaced() throws Exception {
-    String text =
-        "{\"version\":1,\"type\":\"job-directives\",\"jobId\":\"j-1\",\"targets\":{\"south\":{\"state\":\"NEXT\"}}}";
-    control.handle(
-        new ConsumerRecord<>(Topics.DEFAULT.directives(), 0, 7, "j-1", text.getBytes(UTF_8)));
-
-    directives.requireReadable(new CopyJobId("j-2"));
-    assertThatThrownBy(() -> directives.requireReadable(new CopyJobId("j-1")))
-        .hasMessageContaining("region south needs a newer Sealift");
-
-    control.handle(
-        new ConsumerRecord<>(
-            Topics.DEFAULT.directives(), 0, 8, "j-1", text.replace("NEXT", "RUN").getBytes(UTF_8)));
-    directives.requireReadable(new CopyJobId("j-1"));
+    assertThat(tasks.read(new ConsumerRecord<>(topic, 0, 7, "t-1", TASK.getBytes(UTF_8))))
+        .isPresent();
+    assertThat(tasks.read(new ConsumerRecord<>(topic, 0, 8, "t-1", later.getBytes(UTF_8))))
+        .isEmpty();
   }
 }

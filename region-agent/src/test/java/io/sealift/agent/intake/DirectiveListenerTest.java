@@ -24,7 +24,6 @@ import io.sealift.protocol.ticket.TicketRefusedException;
 import io.sealift.protocol.ticket.TicketSigner;
 import io.sealift.protocol.ticket.TicketVerifier;
 import io.sealift.protocol.ticket.TransferTicket;
-import io.sealift.runtime.json.StrictJson;
 import io.sealift.runtime.schedule.SystemRuntime;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -41,7 +40,7 @@ class DirectiveListenerTest {
   private static final RegionId SOUTH = new RegionId("south");
   private static final AccessRight ACCESS_KEY = AccessRight.accessKey("ak-1");
   private final JsonMessageCodec<DirectiveMessage> codec =
-      JsonMessageCodec.of(DirectiveMessage.class);
+      JsonMessageCodec.stamping(DirectiveMessage.class);
   private final TicketVerifier tickets = new TicketVerifier(SystemRuntime.INSTANCE.monotonic());
   private final TicketSigner signer = new TicketSigner("c1", SystemRuntime.INSTANCE.monotonic());
   private final String ticket =
@@ -76,24 +75,6 @@ class DirectiveListenerTest {
     assertThatExceptionOfType(TicketRefusedException.class)
         .isThrownBy(() -> tickets.verify(ticket))
         .withMessage(reason);
-  }
-
-  private void newer(String key) {
-    byte[] value = StrictJson.bytes(Map.of("version", 1, "needsRelease", "99.0.0"));
-    listener.handle(new ConsumerRecord<>(Topics.DEFAULT.directives(), 0, 7, key, value));
-  }
-
-  @Test
-  void aNewerDirectiveAboutTheOwnStoreOrRingIsNoAbsence() {
-    newer("store/north");
-    newer("key-ring/north");
-    assertThat(directives.noStoreReason()).startsWith("no coordinator");
-    assertThat(keyDirectives.ringNeedsUpgrade()).isEmpty();
-
-    newer("store/south");
-    newer("key-ring/south");
-    assertThat(directives.noStoreReason()).contains("needs Sealift 99.0.0");
-    assertThat(keyDirectives.ringNeedsUpgrade().orElseThrow()).contains("needs Sealift 99.0.0");
   }
 
   @Test
@@ -152,5 +133,17 @@ class DirectiveListenerTest {
     record("ticket-key/c1", signer.announcement());
 
     assertThat(tickets.verify(ticket)).isInstanceOf(TransferTicket.Download.class);
+  }
+
+  @Test
+  void anAnnouncementWithoutTheProtocolVerifiesNoTicketAndAsksForAnUpgrade() {
+    byte[] old = JsonMessageCodec.of(DirectiveMessage.class).encode(signer.announcement());
+    listener.handle(new ConsumerRecord<>(Topics.DEFAULT.directives(), 0, 7, "ticket-key/c1", old));
+
+    isRefused("ticket is signed by an unknown key");
+    assertThat(listener.upgradeAdvice().orElseThrow()).startsWith("the head office has Sealift");
+
+    record("ticket-key/c1", signer.announcement());
+    assertThat(listener.upgradeAdvice()).isEmpty();
   }
 }

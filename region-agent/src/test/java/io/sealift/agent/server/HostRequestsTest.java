@@ -186,37 +186,26 @@ class HostRequestsTest {
     assertThat(refusal(post(HostApi.CREATE_DISK_KEY, proof, Map.of()))).startsWith("400 ");
   }
 
-  private HttpResponse<byte[]> asNewer(String path, String ticket, String field, String value)
-      throws Exception {
-    byte[] body =
-        StrictJson.bytes(Map.of("key", Base64.getEncoder().encodeToString(KEY), field, value));
-    HttpResponse<byte[]> answer =
-        FakeCoordinator.call(
-            north,
-            FakeCoordinator.request(north, path, ticket)
-                .header(ReleaseHeader.NAME, "99.0.0")
-                .POST(HttpRequest.BodyPublishers.ofByteArray(body))
-                .build());
-    assertThat(answer.headers().allValues(ReleaseHeader.NAME))
-        .containsExactly(ReleaseHeader.CURRENT_VALUE);
-    return answer;
+  private HttpResponse<byte[]> postWithHeaders(String path, String... headers) throws Exception {
+    byte[] body = StrictJson.bytes(Map.of("key", Base64.getEncoder().encodeToString(KEY)));
+    return FakeCoordinator.call(
+        north,
+        FakeCoordinator.request(north, path, proof)
+            .headers(headers)
+            .POST(HttpRequest.BodyPublishers.ofByteArray(body))
+            .build());
   }
 
   @Test
-  void aNewerHostIsServedOrLearnsWhatTheSiteNeeds() throws Exception {
+  void aHostOfAnyReleaseIsServedUnlessItsProtocolDiffers() throws Exception {
     for (String path : List.of(HostApi.FIND_IMAGES.path(), SEGMENT, "/v1/reads/s-web")) {
-      assertThat(asNewer(path, proof, "later", "x").statusCode()).isEqualTo(200);
-      assertThat(asNewer(path, proof, "needsRelease", "99.0.0").body())
+      assertThat(postWithHeaders(path, ReleaseHeader.NAME, "0.3.0").statusCode()).isEqualTo(200);
+      assertThat(
+              postWithHeaders(path, ReleaseHeader.NAME, "99.1.0", ReleaseHeader.PROTOCOL, "99.0.0")
+                  .body())
           .asString()
-          .contains("the site needs Sealift 99.0.0");
-      assertThat(asNewer(path, "forged", "needsRelease", "99.0.0").statusCode()).isEqualTo(401);
+          .contains("region north has Sealift", "upgrade it to Sealift 99.1.0");
     }
-    assertThat(asNewer(SEGMENT, proof, "transfer", "LATER").body())
-        .asString()
-        .contains("the site needs a newer Sealift");
-    assertThat(refusal(asNewer("/v1/site/later", proof, "later", "x")))
-        .startsWith("400 ")
-        .contains("upgrade to 99.0.0");
   }
 
   @Test

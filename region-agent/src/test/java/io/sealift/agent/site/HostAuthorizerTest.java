@@ -3,7 +3,6 @@ package io.sealift.agent.site;
 import static io.sealift.agent.site.TestViews.ACME;
 import static io.sealift.agent.site.TestViews.HOST;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.sealift.model.AccountId;
 import io.sealift.model.ImageId;
@@ -16,7 +15,6 @@ import io.sealift.protocol.view.HostApi;
 import io.sealift.protocol.view.HostApi.DiskKey;
 import io.sealift.protocol.view.HostApi.ImageSelector;
 import io.sealift.protocol.view.HostApi.NewDiskKey;
-import io.sealift.protocol.view.SignedImage;
 import io.sealift.protocol.view.ViewMessage.ImageWithReaders;
 import io.sealift.protocol.view.ViewMessage.ViewPage;
 import io.sealift.runtime.json.StrictJson;
@@ -183,30 +181,12 @@ class HostAuthorizerTest extends WithHostService {
   }
 
   @Test
-  void anImageThatNeedsANewerReleaseIsFoundButNotRead() {
-    var newer =
-        new SignedImage("{\"needsRelease\":\"99.0.0\"," + WEB.image().text().substring(1), "");
-    apply(
-        1,
-        KEYS,
-        TestViews.page(1, List.of(), List.of(), new ImageWithReaders(List.of(ACME), newer)));
-
-    assertThat(authorizer.find(caller(), ALL).images()).containsExactly(newer);
-    assertThatThrownBy(this::read).hasMessageContaining("needs Sealift 99.0.0");
-  }
-
-  @Test
-  void aViewThatNeedsANewerReleaseGrantsNothingUntilItIsReplaced() {
+  void aViewWithALaterProtocolLeavesTheLastViewInUse() {
     apply(1, KEYS, IMAGES);
-    var listener = service.listener(answer -> {});
-    byte[] newer = StrictJson.bytes(Map.of("version", 1, "needsRelease", "99.0.0"));
-    listener.handle(new ConsumerRecord<>("views", 0, 0, KEYS.key(), newer));
-    assertThat(read()).isEqualTo(DIGEST);
+    byte[] later = StrictJson.bytes(Map.of("version", 1, "needsRelease", "99.0.0"));
 
-    TestViews.send(listener, TestViews.head(2, maxOffline, keys(TestViews.host("db")), IMAGES));
-    assertThatThrownBy(this::read).hasMessageContaining("needs Sealift 99.0.0");
+    service.listener(_ -> {}).handle(new ConsumerRecord<>("views", 0, 0, "99.0.0/head", later));
 
-    apply(3, KEYS, IMAGES);
     assertThat(read()).isEqualTo(DIGEST);
   }
 }

@@ -7,7 +7,6 @@ import io.sealift.model.QualifiedAgentId;
 import io.sealift.model.RegionId;
 import io.sealift.model.TraceParent;
 import io.sealift.model.digest.Hashes;
-import io.sealift.model.release.NewerReleaseException;
 import io.sealift.net.dial.AgentDialers;
 import io.sealift.net.http.BufferedResponse;
 import io.sealift.net.http.PinnedTlsClientCache;
@@ -95,11 +94,9 @@ public final class KeyCheckClient {
     }
     try {
       return Optional.of(
-          switch (response.status()) {
-            case 403 -> AgentErrorResponse.read(response.text()).code();
-            case NewerReleaseException.HTTP_STATUS -> FailureCode.NEEDS_UPGRADE;
-            default -> FailureCode.NO_AGENT;
-          });
+          response.status() == 403
+              ? AgentErrorResponse.read(response.text()).code()
+              : FailureCode.NO_AGENT);
     } catch (IOException e) {
       return Optional.of(FailureCode.NO_AGENT);
     }

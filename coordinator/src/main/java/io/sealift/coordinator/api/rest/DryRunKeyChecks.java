@@ -64,8 +64,8 @@ public record DryRunKeyChecks(DryRunKeyChecks.KeyChecker keyChecker) {
     if (refusal.isEmpty()) {
       return target.withKeyCheckResult(KeyCheck.WORKS, Optional.empty());
     }
-    if (refusal.get() == FailureCode.NO_AGENT || refusal.get() == FailureCode.NEEDS_UPGRADE) {
-      // A missing or outdated agent is no error, because the real copy would wait for the agent.
+    if (refusal.get() == FailureCode.NO_AGENT) {
+      // A missing agent is no error, because the real copy would wait for the agent.
       return target.withKeyCheckResult(KeyCheck.UNANSWERED, Optional.empty());
     }
     return target.withKeyCheckResult(

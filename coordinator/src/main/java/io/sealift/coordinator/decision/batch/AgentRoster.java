@@ -269,10 +269,7 @@ public final class AgentRoster {
     return Math.clamp(sum, 0, MAX_SLOTS);
   }
 
-  /**
-   * Whether a running agent of the region may still work for a journal before this epoch. Agents
-   * before release 0.3.0 cannot say so, and do not count.
-   */
+  /** Whether a running agent of the region may still work for a journal before this epoch. */
   public boolean hasAgentBeforeEpoch(RegionId region, long epoch, Instant time) {
     return liveAgents(region, time).agents.values().stream()
         .flatMap(agent -> agent.epoch().stream())

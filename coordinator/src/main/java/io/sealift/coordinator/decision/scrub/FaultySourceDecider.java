@@ -30,8 +30,8 @@ public record FaultySourceDecider(DecisionContext context) implements Decider {
 
   /**
    * The minimum number of tries before a task that fails with {@code NEEDS_UPGRADE} switches to
-   * another source. The number grows with each switch, because switching is useless if the target's
-   * own agent is outdated.
+   * another source. The number grows with each switch, because switching is useless if all sources
+   * have such a manifest.
    */
   private static final int MIN_TRIES = 4;
 

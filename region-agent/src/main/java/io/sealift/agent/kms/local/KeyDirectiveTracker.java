@@ -3,7 +3,6 @@ package io.sealift.agent.kms.local;
 import io.sealift.model.KeyId;
 import io.sealift.model.KeyRingId;
 import io.sealift.model.RegionId;
-import io.sealift.model.release.NewerReleaseException;
 import io.sealift.protocol.message.DirectiveMessage.KeyKnown;
 import io.sealift.protocol.message.DirectiveMessage.KeyRingAccepted;
 import java.util.Comparator;
@@ -18,7 +17,6 @@ import org.jspecify.annotations.Nullable;
 public final class KeyDirectiveTracker {
   private final RegionId region;
   private final Map<KeyId, KeyKnown> keys = new HashMap<>();
-  private final Map<String, String> upgradeMessages = new HashMap<>();
   private KeyRingAccepted ringDirective;
   private Optional<KeyRingId> assumedRingId = Optional.empty();
   private @Nullable ExpectedKeyRing expected;
@@ -35,7 +33,6 @@ public final class KeyDirectiveTracker {
   public synchronized void apply(KeyRingAccepted accepted) {
     if (accepted.region().equals(region)) {
       ringDirective = accepted;
-      upgradeMessages.remove(accepted.key());
       expected = null;
       nextRingDirective.complete(true);
       nextRingDirective = new CompletableFuture<>();
@@ -44,7 +41,6 @@ public final class KeyDirectiveTracker {
 
   /** Applies a directive about a key, unless it is for another region. */
   public synchronized void apply(KeyKnown key) {
-    upgradeMessages.remove(key.key());
     if (key.description().region().equals(region)) {
       keys.put(key.description().keyId(), key);
       expected = null;
@@ -75,45 +71,8 @@ public final class KeyDirectiveTracker {
    */
   public synchronized void remove(KeyId keyId) {
     keys.remove(keyId);
-    upgradeMessages.remove(KeyKnown.KEY_PREFIX + keyId);
+
     expected = null;
-  }
-
-  /**
-   * Records that a directive about a key or the key ring needs a newer release. Ignores other
-   * directives.
-   */
-  public synchronized void markNeedsUpgrade(String recordKey, NewerReleaseException cause) {
-    if (recordKey.startsWith(KeyKnown.KEY_PREFIX) || recordKey.equals(ringDirective.key())) {
-      upgradeMessages.put(
-          recordKey,
-          "for the directive %s, region %s %s".formatted(recordKey, region, cause.getMessage()));
-    }
-  }
-
-  /**
-   * Returns an error message if the directive about the key ring can only be read by a newer
-   * release.
-   */
-  public synchronized Optional<String> ringNeedsUpgrade() {
-    return Optional.ofNullable(upgradeMessages.get(ringDirective.key()));
-  }
-
-  synchronized Optional<String> needsUpgrade(KeyId keyId) {
-    return Optional.ofNullable(upgradeMessages.get(KeyKnown.KEY_PREFIX + keyId));
-  }
-
-  /**
-   * Returns the reason if a directive about this ring, or one of its keys, needs a newer release.
-   */
-  synchronized Optional<String> needsUpgrade(KeyRing keyRing) {
-    return upgradeMessages.isEmpty()
-        ? Optional.empty()
-        : ringNeedsUpgrade()
-            .or(() ->
-                keyRing.keys().stream()
-                    .flatMap(entry -> needsUpgrade(entry.key().keyId()).stream())
-                    .findFirst());
   }
 
   /**

@@ -194,7 +194,6 @@ public final class LocalKms implements Kms {
    */
   private void requireEnabled(LocalKey key) throws KmsException {
     key.requireEnabled();
-    keyRing.requireReadableDirective(key.keyId());
     unsavedWithdrawals.keySet().removeIf(key::hasApplied);
     for (LocalKey withdrawn : unsavedWithdrawals.values()) {
       if (withdrawn.keyId().equals(key.keyId())) {

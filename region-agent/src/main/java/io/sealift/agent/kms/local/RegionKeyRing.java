@@ -270,9 +270,6 @@ public final class RegionKeyRing {
       boolean rotated =
           countVersions(after) > countVersions(before)
               && after.keys().size() == before.keys().size();
-      if (rotated) {
-        refuseIf(keyDirectives.needsUpgrade(before));
-      }
       if (rotated && !expected.accepted().mayRotate()) {
         // Fail with a retryable code, because the task may have arrived before the directive
         // that allows key rotation.
@@ -296,20 +293,6 @@ public final class RegionKeyRing {
     }
   }
 
-  /**
-   * Throws if the latest directive about this key can be read only by a newer Sealift release. That
-   * directive might disable the key, so the key must not be used.
-   */
-  void requireReadableDirective(KeyId keyId) throws KmsException {
-    refuseIf(keyDirectives.needsUpgrade(keyId));
-  }
-
-  private static void refuseIf(Optional<String> reason) throws KmsException {
-    if (reason.isPresent()) {
-      throw new KmsException(FailureCode.KEY_SERVICE_UNAVAILABLE, reason.get());
-    }
-  }
-
   private KmsException outdatedException() {
     return new KmsException(
         FailureCode.KEY_NOT_FOUND,
@@ -325,11 +308,6 @@ public final class RegionKeyRing {
       throw new KmsException(
           FailureCode.KEY_SERVICE_UNAVAILABLE,
           "%s does not hold the key ring of region %s".formatted(locator, region()));
-    }
-    if (keyDirectives.needsUpgrade(storedRing).isPresent()) {
-      // A key directive needs a newer Sealift. It may cancel a deletion or name key versions that
-      // this ring lacks, so neither destroy nor rotate keys.
-      return expected.withStates(storedRing);
     }
     KeyRing ring =
         expected.withoutExpired(expected.withStates(storedRing), lowerBoundClock.instant());

@@ -146,7 +146,7 @@ public final class ControlServer extends AgentHttpServer {
           responseWriter,
           body -> transfers.announce(request, body, responseWriter, blockPort.get()));
     } else if (!transfers.serveHashes(request, responseWriter)) {
-      responseWriter.refuseUnknownPath();
+      responseWriter.refuse(new HttpRefusalException(404, "no such resource"));
     }
   }
 

@@ -19,8 +19,6 @@ import io.sealift.model.RegionId;
 import io.sealift.model.SealId;
 import io.sealift.model.SnapshotId;
 import io.sealift.model.TaskId;
-import io.sealift.model.release.NewerReleaseException;
-import io.sealift.model.release.ReleaseNumber;
 import io.sealift.protocol.message.DirectiveMessage.KeyKnown;
 import io.sealift.protocol.message.DirectiveMessage.KeyRingAccepted;
 import io.sealift.protocol.message.KeyDescription;
@@ -44,8 +42,6 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** A key ring that differs from the journal, because one of them comes from a backup. */
 class RegionKeyRingTest {
@@ -79,40 +75,6 @@ class RegionKeyRingTest {
     ringId = ring.check().ringId();
     mayDestroy(true);
     journal(change(KeyAction.CREATE, KEY));
-  }
-
-  private void newer(String recordKey) {
-    keyDirectives.markNeedsUpgrade(
-        recordKey, new NewerReleaseException(ReleaseNumber.parse("99.0.0")));
-  }
-
-  @Test
-  void aKeyIsRefusedWhileItsDirectiveNeedsANewerRelease() throws KmsException {
-    WrappedKey wrapped = wrap(new KeyReference(KEY.value()));
-    newer("key/" + KEY);
-
-    assertThatThrownBy(() -> kms.unwrap(wrapped, CONTEXT)).hasMessageContaining("99.0.0");
-    assertThatThrownBy(() -> change(KeyAction.ROTATE, KEY)).hasMessageContaining("99.0.0");
-    assertThat(kms.isUsable(KEY, 1)).isFalse();
-    kms.unwrap(wrap(KeyReference.DEFAULT), CONTEXT).close();
-
-    journal(change(KeyAction.DESCRIBE, KEY));
-    assertThat(kms.isUsable(KEY, 1)).isTrue();
-  }
-
-  @ParameterizedTest
-  @ValueSource(strings = {"key/key-a", "key-ring/region-a"})
-  void noKeyIsDestroyedWhileADirectiveNeedsANewerRelease(String recordKey) throws KmsException {
-    KeyDescription pending = change(KeyAction.SCHEDULE_DELETION, KEY);
-    journal(pending);
-    newer(recordKey);
-    newer("key/key-of-another-region");
-    clock.advance(Duration.ofDays(8));
-    assertThat(kms.list()).extracting(KeyDescription::keyId).contains(KEY);
-
-    journal(pending);
-    mayDestroy(true);
-    assertThat(kms.list()).extracting(KeyDescription::keyId).doesNotContain(KEY);
   }
 
   private void mayDestroy(boolean may) {

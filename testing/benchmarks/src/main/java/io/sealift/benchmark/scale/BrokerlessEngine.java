@@ -62,7 +62,8 @@ final class BrokerlessEngine {
   private final TicketSigner signer = new TicketSigner("bench", SystemRuntime.INSTANCE.monotonic());
   private final JsonMessageCodec<Entity> entities = JsonMessageCodec.of(Entity.class);
   private final JsonMessageCodec<TaskMessage> tasks = JsonMessageCodec.of(TaskMessage.class);
-  private final JsonMessageCodec<ReportMessage> reports = JsonMessageCodec.of(ReportMessage.class);
+  private final JsonMessageCodec<ReportMessage> reports =
+      JsonMessageCodec.stamping(ReportMessage.class);
   private final EngineDecider decider;
   private Instant now = Instant.parse("2026-01-01T00:00:00Z");
 

@@ -49,7 +49,8 @@ final class EngineThroughputBenchmark {
   private final List<RegionId> regions;
   private final List<AgentId> agents;
   private final StubAgents work = new StubAgents();
-  private final JsonMessageCodec<ReportMessage> codec = JsonMessageCodec.of(ReportMessage.class);
+  private final JsonMessageCodec<ReportMessage> codec =
+      JsonMessageCodec.stamping(ReportMessage.class);
   private final Deque<TaskMessage> published = new ArrayDeque<>();
   private final BrokerlessEngine engine;
 

@@ -51,7 +51,8 @@ public final class SimulatedFleet {
   private static final int SLOTS = 4;
 
   private final StubAgents agents = new StubAgents();
-  private final JsonMessageCodec<ReportMessage> codec = JsonMessageCodec.of(ReportMessage.class);
+  private final JsonMessageCodec<ReportMessage> codec =
+      JsonMessageCodec.stamping(ReportMessage.class);
   private final SplittableRandom random = new SplittableRandom(1);
   private final Map<String, Entity> journal = new LinkedHashMap<>();
   private final List<TaskMessage> tasks = new ArrayList<>();

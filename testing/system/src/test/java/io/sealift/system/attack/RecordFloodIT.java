@@ -95,7 +95,7 @@ class RecordFloodIT {
 
   private static byte[] registration(int number) {
     Endpoint nowhere = new Endpoint("127.0.0.1", 1);
-    return JsonMessageCodec.of(AgentMessage.class)
+    return JsonMessageCodec.stamping(AgentMessage.class)
         .encode(
             new AgentRegistered(
                 new AgentId("thief"),

@@ -38,6 +38,17 @@ final class KeptMessages {
           "job-event", JobEventMessage.class,
           "journal", Entity.class);
 
+  /** The families that only programs with the same protocol exchange, and that nothing stores. */
+  static final Set<String> BOUND_TO_PROTOCOL =
+      Set.of(
+          "report",
+          "host-report",
+          "join-request",
+          "block-path",
+          "byte-range",
+          "survey-question",
+          "survey-reply");
+
   private static final Path KAFKA = Path.of("../../common/src/test/resources/golden");
   private static final Path JOURNAL =
       Path.of("../../coordinator/src/test/resources/golden/journal");

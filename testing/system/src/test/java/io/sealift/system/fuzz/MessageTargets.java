@@ -108,7 +108,7 @@ final class MessageTargets {
     List<ReportMessage> honest = FuzzedEngine.validReports();
     List<byte[]> seeds =
         new ArrayList<>(
-            honest.stream().map(JsonMessageCodec.of(ReportMessage.class)::encode).toList());
+            honest.stream().map(JsonMessageCodec.stamping(ReportMessage.class)::encode).toList());
     for (byte[] golden : Seeds.golden(ReportMessage.class)) {
       String text =
           Seeds.text(golden)

@@ -14,12 +14,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The real release 0.1.0 sets up a head office and two branches behind NAT. apt then brings this
- * build to the head office and to {@code south}, while {@code shop} stays behind. Later, sites of
- * 0.1.0 and 0.2.0 come through a restore. A shorter test starts with the real 0.2.0. {@link
+ * The real release 0.1.0 sets up a head office and a branch behind NAT. apt then brings this build
+ * to both machines, and takes them back. A shorter test starts with the real 0.2.0. {@link
  * UpgradeIT} tests apt's repository, with a stand-in for a later release.
  *
- * <p>Its three machines need both processors: beside other clusters, it takes twice as long.
+ * <p>Its machines need both processors: beside other clusters, it takes twice as long.
  */
 @Tag("alone")
 @ExpectedErrors("needs a newer Sealift than 0.") // Until the head office has its old journal.
@@ -38,11 +37,8 @@ class FirstUpgradeIT {
           .formatted(TRUST);
 
   @Test
-  void anOldBranchGoesOnWorkingWithTheUpgradedHeadOffice(@TempDir Path directory)
-      throws IOException {
-    Path secondPackage = Debian.release(SECOND);
+  void aClusterOfTheFirstReleaseIsUpgradedAndGoesBack(@TempDir Path directory) throws IOException {
     try (Lab lab = new Lab(directory)) {
-      Shell.run("cp", secondPackage.toString(), lab.shared() + "/second.deb");
       Sites sites = Sites.boot(lab, FIRST);
 
       sites.setUpWithTheOldRelease();
@@ -51,13 +47,10 @@ class FirstUpgradeIT {
       sites.nameTheRefusedHook();
       sites.releaseAPatch();
       sites.rollBack();
-      sites.useEachBranchAsThePilot();
       sites.moveSouthToTheOnePort();
-      sites.nameWhatTheShopCannotDo();
       sites.checkTheBackups();
       sites.openTheEncryptedDisks();
       sites.takeSouthBack();
-      sites.restoreWithSitesOfBothEarlierReleases();
       sites.takeTheHeadOfficeBack();
       sites.openTheEncryptedDisks();
     }
@@ -79,24 +72,19 @@ class FirstUpgradeIT {
     }
   }
 
-  /** The steps of the tests, in their order. Each branch is also its own hypervisor. */
-  private record Sites(String oldRelease, Machine office, Machine south, Machine shop) {
+  /** The steps of the tests, in their order. The branch is also its own hypervisor. */
+  private record Sites(String oldRelease, Machine office, Machine south) {
     static Sites boot(Lab lab, String oldRelease) {
       Shell.run("cp", Debian.release(oldRelease).toString(), lab.shared() + "/old.deb");
       Shell.run("cp", "src/test/resources/platforms/qm", lab.shared().toString());
       return new Sites(
           oldRelease,
           lab.boot("north.example", Debian.withQemu()),
-          lab.bootBehindNat("south.example", Debian.withQemu()),
-          lab.bootBehindNat("shop.example", Debian.withQemu()));
-    }
-
-    List<Machine> branches() {
-      return List.of(south, shop);
+          lab.bootBehindNat("south.example", Debian.withQemu()));
     }
 
     void setUpWithTheOldRelease() {
-      for (Machine machine : List.of(office, south, shop)) {
+      for (Machine machine : List.of(office, south)) {
         machine.run(Machine.QUICK_START, Machine.POSTPONE_TIMERS, "apt install /mnt/old.deb");
         assertThat(machine.run("sealift --version")).contains(oldRelease);
       }
@@ -106,16 +94,12 @@ class FirstUpgradeIT {
           "head -c 16M /dev/urandom >/mnt/web-1.raw",
           "sealift image import /mnt/web-1.raw --name web --sign publisher",
           "sealift image replicate web --to all --keep 10 --trust publisher.pub");
-      for (Machine branch : branches()) {
-        office.run("sealift region add %s >/mnt/join".formatted(branch.site()));
-        branch.run("$(cat /mnt/join)");
-      }
+      office.run("sealift region add %s >/mnt/join".formatted(south.site()));
+      south.run("$(cat /mnt/join)");
       assertThat(publish(2)).contains("web:2 is released");
-      for (Machine branch : branches()) {
-        branch.run(FOLLOW);
-        awaitTemplate(branch, 2);
-        branch.run("sealift disk create web:2 --output vm.qcow2 " + TRUST);
-      }
+      south.run(FOLLOW);
+      awaitTemplate(south, 2);
+      south.run("sealift disk create web:2 --output vm.qcow2 " + TRUST);
     }
 
     void addAHookThatAGroupCanReplace() {
@@ -127,9 +111,9 @@ class FirstUpgradeIT {
     void upgradeDuringACopy() {
       office.run(
           "cp $(sealift backup create | sed -n 's/.*last backup is //p') old.backup",
-          "sealift region set south,shop --max-rate 64KiB",
+          "sealift region set south --max-rate 64KiB",
           "head -c 64M /dev/urandom >/mnt/slow.raw; sealift image import /mnt/slow.raw",
-          "sealift image copy slow --to south,shop --json | grep -om1 'j-[a-z0-9]*' >job");
+          "sealift image copy slow --to south --json | grep -om1 'j-[a-z0-9]*' >job");
       awaitTheJob("\"bytesDone\" *: *[1-9]");
 
       for (Machine machine : List.of(office, south)) {
@@ -139,16 +123,12 @@ class FirstUpgradeIT {
         awaitTheJob("RUNNING");
       }
 
-      office.run("sealift region set south,shop --max-rate none");
+      office.run("sealift region set south --max-rate none");
       await().untilAsserted(() -> assertThat(job()).doesNotContain("RUNNING"));
       assertThat(job()).contains("SUCCEEDED").doesNotContain("FAILED");
-      for (Machine branch : branches()) {
-        await().untilAsserted(() -> branch.run("sealift image export slow --output slow.raw"));
-        branch.run("cmp slow.raw /mnt/slow.raw");
-      }
-      assertThat(office.run("sealift region list"))
-          .containsPattern("(?m)^shop .* " + oldRelease)
-          .containsPattern("(?m)^south .* " + CURRENT);
+      await().untilAsserted(() -> south.run("sealift image export slow --output slow.raw"));
+      south.run("cmp slow.raw /mnt/slow.raw");
+      assertThat(office.run("sealift region list")).containsPattern("(?m)^south .* " + CURRENT);
     }
 
     /** Release 0.1.0 has accepted this hook, although a group can replace it. */
@@ -165,37 +145,14 @@ class FirstUpgradeIT {
 
     void releaseAPatch() {
       assertThat(publish(3))
-          .containsPattern("shop: .* 9\\d % saved")
           .containsPattern("south: .* 9\\d % saved")
           .contains("web:3 is released");
-      branches().forEach(branch -> awaitTemplate(branch, 3));
+      awaitTemplate(south, 3);
     }
 
     void rollBack() {
       assertThat(office.run("sealift image rollback web:3")).contains("latest is web:2");
-      branches().forEach(branch -> awaitTemplate(branch, 2));
-    }
-
-    void useEachBranchAsThePilot() {
-      office.run("sealift image replicate web --pilot shop");
-      publish(4);
-      awaitTemplate(shop, 4);
       awaitTemplate(south, 2);
-      office.run("sealift image release web:4");
-      awaitTemplate(south, 4);
-
-      // The old branch stores this version, but must not use it.
-      office.run("sealift image replicate web --pilot south");
-      publish(5);
-      awaitTemplate(south, 5);
-      await().untilAsserted(() -> shop.run("sealift image export web:5 --output web-5.raw"));
-      awaitTemplate(shop, 4);
-
-      // The old branch gets the version as a pilot, and loses it again.
-      office.run("sealift image replicate web --pilot south,shop");
-      awaitTemplate(shop, 5);
-      office.run("sealift image rollback web:5");
-      branches().forEach(branch -> awaitTemplate(branch, 4));
     }
 
     void moveSouthToTheOnePort() {
@@ -207,99 +164,50 @@ class FirstUpgradeIT {
       office.run("cmp south.raw /mnt/south.raw");
     }
 
-    void nameWhatTheShopCannotDo() {
-      office.run("sealift region set shop --max-send-rate 20Mbit");
-      awaitStatus("These agents are too old, so they send at full speed: shop-");
-
-      sendFrom(shop);
-      awaitStatus("upgrade Sealift at shop, and repeat 'sealift join URL' there");
-
-      shop.run("systemctl stop sealift-region-agent");
-      awaitStatus("Kafka's own port must be open for shop");
-      shop.run("systemctl start sealift-region-agent");
-    }
-
     void checkTheBackups() {
       office.run("touch /mnt/before-backup", "sealift backup create");
 
       assertThat(office.run("sealift backup check --recovery-key recovery.key"))
-          .containsPattern("(?m)^shop .* opens")
+          .containsPattern("(?m)^south .* opens")
           .contains("It opens all of them");
-      for (Machine branch : branches()) {
-        await()
-            .untilAsserted(() ->
-                branch.run(
-                    "find /var/lib/sealift/keys/backups -name '*.backup' -newer"
-                        + " /mnt/before-backup | grep ."));
-      }
+      await()
+          .untilAsserted(() ->
+              south.run(
+                  "find /var/lib/sealift/keys/backups -name '*.backup' -newer"
+                      + " /mnt/before-backup | grep ."));
     }
 
     void openTheEncryptedDisks() {
-      for (Machine branch : branches()) {
-        branch.run(
-            "sealift disk key vm.qcow2 >secret",
-            "qemu-img compare --object secret,id=key,file=secret --image-opts"
-                + " driver=qcow2,file.filename=vm.qcow2,encrypt.key-secret=key"
-                + " driver=raw,file.filename=/mnt/web-2.raw");
-      }
+      south.run(
+          "sealift disk key vm.qcow2 >secret",
+          "qemu-img compare --object secret,id=key,file=secret --image-opts"
+              + " driver=qcow2,file.filename=vm.qcow2,encrypt.key-secret=key"
+              + " driver=raw,file.filename=/mnt/web-2.raw");
     }
 
-    /** Changes the settings as docs/reference/mixed-releases.md says. */
+    /** Changes the settings as docs/guides/upgrade.md says. */
     void takeSouthBack() {
       south.run(
           "sed -i -E -e '/^agent.(head-office|proxy) *=/d' -e"
               + " 's/^(kafka.bootstrap-servers) *=.*/\\1 = north.example:9092/'"
               + " /etc/sealift/region-agent.properties",
           "apt install --allow-downgrades /mnt/old.deb </dev/null");
-
-      office.run("sealift image replicate web --pilot none --no-manual");
-      assertThat(publish(6)).contains("web:6 is released");
-      branches().forEach(branch -> awaitTemplate(branch, 6));
-      assertThat(office.run("sealift region list")).containsPattern("(?m)^south .* " + FIRST);
-    }
-
-    /** The backup lacks version 7, which only the sites can bring back. */
-    void restoreWithSitesOfBothEarlierReleases() throws IOException {
-      south.run("apt install /mnt/second.deb </dev/null");
-      await()
-          .untilAsserted(() ->
-              assertThat(office.run("sealift region list"))
-                  .containsPattern("(?m)^south .* " + SECOND));
-      office.run("cp $(sealift backup create | sed -n 's/.*last backup is //p') new.backup");
-      assertThat(publish(7)).contains("web:7 is released");
-
-      restore("new.backup", "--yes --enable all");
-
-      for (Machine branch : branches()) {
-        for (int version : List.of(2, 6, 7)) {
-          await()
-              .untilAsserted(() ->
-                  branch.run(
-                      "sealift image export web:%d --output restored.raw --force"
-                          .formatted(version)));
-          branch.run("cmp restored.raw /mnt/web-%d.raw".formatted(version));
-        }
-      }
-      assertThat(publish(8)).contains("web:8 is released");
-      branches().forEach(branch -> awaitTemplate(branch, 8));
-      south.run("apt install --allow-downgrades /mnt/old.deb </dev/null");
     }
 
     void takeTheHeadOfficeBack() throws IOException {
       office.run("apt install --allow-downgrades /mnt/old.deb </dev/null");
-      restore("old.backup", "--yes");
+      restoreTheOldBackup();
       await().untilAsserted(() -> office.run("sealift image export web:2 -r north -o back.raw"));
       office.run("cmp back.raw /mnt/web-2.raw");
     }
 
     /** Restores and confirms a backup of the head office with the commands of the guide. */
-    private void restore(String backup, String confirmation) throws IOException {
+    private void restoreTheOldBackup() throws IOException {
       for (PageCommands.Block block : PageCommands.blocks(GUIDE)) {
         if (block.section().equals("Go back") && block.isSession()) {
           office.run(
               block.commands().stream()
-                  .map(line -> line.replace("old.backup", backup))
-                  .map(line -> line.replace("confirm-restore", "confirm-restore " + confirmation))
+                  .map(line -> line.replace("confirm-restore", "confirm-restore --yes"))
                   .toList());
         }
       }
@@ -334,13 +242,6 @@ class FirstUpgradeIT {
           "head -c 2M /dev/urandom >/mnt/%s.raw".formatted(branch.site()),
           "sealift image import /mnt/%1$s.raw --region %1$s".formatted(branch.site()));
       office.run("sealift image copy %1$s --region %1$s --to north".formatted(branch.site()));
-    }
-
-    private void awaitStatus(String text) {
-      await()
-          .untilAsserted(() ->
-              assertThat(office.run("sealift status --all || true").replaceAll("\\s+", " "))
-                  .contains(text));
     }
 
     private void awaitTheJob(String pattern) {

@@ -167,7 +167,8 @@ class TicketKeyIT {
   void aRestartWithdrawsTheOldKeyAndForgedOnesAndARemovedRecordItsKey() throws Exception {
     TicketSigner forged = new TicketSigner("forged", SystemRuntime.INSTANCE.monotonic());
     DirectiveMessage.TicketKey announcement = forged.announcement();
-    write(announcement.key(), JsonMessageCodec.of(DirectiveMessage.class).encode(announcement));
+    write(
+        announcement.key(), JsonMessageCodec.stamping(DirectiveMessage.class).encode(announcement));
     awaitAccepted(forged, true);
     TicketSigner old = new TicketSigner("coordinator-1", SystemRuntime.INSTANCE.monotonic());
     coordinator(old).close();

@@ -5,7 +5,6 @@ import io.sealift.agent.transfer.SignedRequestFields;
 import io.sealift.blocks.transfer.SealedChannel;
 import io.sealift.model.FailureException;
 import io.sealift.model.StopSignal;
-import io.sealift.model.release.ReleaseHeader;
 import io.sealift.net.http.BlockConnection;
 import io.sealift.net.http.BufferedResponse;
 import io.sealift.net.http.ByteRange;
@@ -83,12 +82,12 @@ final class MemoryConnection implements PullConnection, SealedChannel.ByteTransp
     ResponseHead head = readHead(stop);
     byte[] answer = new byte[(int) head.contentLength()];
     readFully(ByteBuffer.wrap(answer), stop);
-    return new BufferedResponse(head.status(), answer, head.field(ReleaseHeader.NAME), "");
+    return new BufferedResponse(head.status(), answer, "");
   }
 
   void request(String method, String path, Map<String, String> headers, Optional<byte[]> body) {
     isAnswered = false;
-    var exchange = new ServerExchange(this, method, path, ReleaseHeader.addedTo(headers), body);
+    var exchange = new ServerExchange(this, method, path, headers, body);
     up.send(() -> {
       unanswered.add(exchange);
       if (unanswered.size() == 1) {

@@ -201,7 +201,7 @@ public record SiteCalls(SimulatedNetwork network, SimulatedProcess process, Endp
       throw failure(e);
     }
     if (response.status() == 200) {
-      return ApiJson.decode(response, type);
+      return ApiJson.decode(response.body(), type);
     }
     ErrorJson error;
     try {

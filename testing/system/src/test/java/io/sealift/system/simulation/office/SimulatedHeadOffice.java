@@ -263,7 +263,7 @@ public final class SimulatedHeadOffice {
 
   CompletableFuture<BufferedResponse> receiveWebhook(URI url, String contentType, byte[] body) {
     webhookMessages.add(new String(body, StandardCharsets.UTF_8));
-    return CompletableFuture.completedFuture(new BufferedResponse(200, new byte[0], "", ""));
+    return CompletableFuture.completedFuture(new BufferedResponse(200, new byte[0], ""));
   }
 
   /** Reads the key from the data directory, because a restore replaces it. */
