@@ -215,7 +215,7 @@ public final class ApiJson {
       return Endpoint.parse(text);
     }
     if (type == WeeklyHours.class) {
-      return WeeklyHours.unparsed(text);
+      return WeeklyHours.parse(text);
     }
     return type.isRecord() && SHAPES.get(type).isText ? SHAPES.get(type).create(text) : null;
   }

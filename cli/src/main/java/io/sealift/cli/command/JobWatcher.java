@@ -129,8 +129,6 @@ public final class JobWatcher {
     while (true) {
       JobJson job = client.call(JobApi.GET_JOB.of(jobId));
       TargetJson target = job.targets().get(0);
-      // List the states that end the wait, so that an unknown state continues it: a newer Sealift
-      // release may add states that come before the upload.
       if (hasEnded(job)
           || hasEnded(target)
           || EnumSet.of(CREATING, COMMITTING).contains(target.state())) {

@@ -65,10 +65,7 @@ public record Problem(
     return Stream.concat(detail.stream(), waitSentence.stream()).reduce((a, b) -> a + " " + b);
   }
 
-  /**
-   * Whether a person must act. An unknown severity from a later release counts as urgent, so that
-   * it is not overlooked.
-   */
+  /** Whether a person must act. */
   public boolean needsPerson() {
     return severity != Severity.WARNING;
   }

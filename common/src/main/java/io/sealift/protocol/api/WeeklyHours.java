@@ -53,14 +53,6 @@ public record WeeklyHours(@JsonValue String text, Set<DayOfWeek> days, int from,
         until > from ? until - from : until - from + MINUTES_PER_DAY);
   }
 
-  /**
-   * Wraps the text without parsing it, for a client that only displays it. A newer release may
-   * allow forms that this one cannot parse.
-   */
-  public static WeeklyHours unparsed(String text) {
-    return new WeeklyHours(text, Set.of(), 0, 0);
-  }
-
   private static int parseMinuteOfDay(String time) {
     int colon = time.indexOf(':');
     return Integer.parseInt(time.substring(0, colon)) * 60

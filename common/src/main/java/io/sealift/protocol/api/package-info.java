@@ -3,8 +3,7 @@
  * share, and the reasons for refusals. Knows nothing of the cluster's state.
  *
  * <p>Each endpoint is a typed {@code ApiRoute} constant, so the compiler keeps server and client in
- * step. The OpenAPI description is generated from these records and their Javadoc. Clients are
- * tolerant readers: they keep enum values that only a newer release knows as text.
+ * step. The OpenAPI description is generated from these records and their Javadoc.
  */
 @NullMarked
 package io.sealift.protocol.api;

@@ -149,8 +149,7 @@ public sealed interface SiteMessage
 
   /**
    * The journal's position while a restore keeps the site's view from changing. It makes the agents
-   * stop all work for earlier journals, and lets them prove a further loss of decisions. Only
-   * agents of release 0.3.0 or later get it.
+   * stop all work for earlier journals, and lets them prove a further loss of decisions.
    *
    * @param earlier the earlier periods of engine ownership that led to that state, the oldest first
    * @param revocations those that were decided since the restore, which the unchanged view lacks

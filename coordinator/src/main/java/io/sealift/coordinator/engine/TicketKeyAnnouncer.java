@@ -135,8 +135,7 @@ public final class TicketKeyAnnouncer implements AutoCloseable {
    */
   public void publish(DirectiveMessage message) throws IOException, InterruptedException {
     // Only the announcement is stamped. An agent of 0.3.0 stops using a key whose directive it
-    // cannot
-    // read, and would refuse its hosts.
+    // cannot read, and would refuse its hosts.
     send(message.key(), (message instanceof TicketKey ? announcementCodec : codec).encode(message));
   }
 

@@ -83,8 +83,7 @@ public record ImageNameScopeFilter(AccessScope scope) {
   }
 
   // Hides the ids, key and remedy of a copy outside the scope. Starts from an empty builder, so
-  // that a
-  // new field does not leak to scoped access keys.
+  // that a new field does not leak to scoped access keys.
   private VersionCopy restrict(VersionCopy json) {
     return scope.covers(json.region())
         ? json

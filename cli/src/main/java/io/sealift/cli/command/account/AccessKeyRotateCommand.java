@@ -1,7 +1,6 @@
 package io.sealift.cli.command.account;
 
 import io.sealift.client.ApiClient;
-import io.sealift.client.ApiJson;
 import io.sealift.client.report.CommandFailure;
 import io.sealift.protocol.api.AccessScopeJson;
 import io.sealift.protocol.api.AccountApi;
@@ -9,11 +8,9 @@ import io.sealift.protocol.api.AccountApi.AccessKeyJson;
 import io.sealift.protocol.api.AccountApi.AccessKeyRequest;
 import io.sealift.protocol.api.AccountApi.DisableRequest;
 import io.sealift.protocol.api.AccountApi.NewAccessKey;
-import io.sealift.protocol.api.KeyPermission;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -69,28 +66,11 @@ public final class AccessKeyRotateCommand extends AccessKeyChangeCommand {
     }
     Optional<AccessScopeJson> scope = oldKey.scope();
     return new AccessKeyRequest(
-        scope.isPresent() ? Optional.of(permission(scope.get())) : Optional.empty(),
+        scope.map(AccessScopeJson::allow),
         scope.map(AccessScopeJson::regions).flatMap(AccessKeyCreateCommand::unlessEmpty),
         scope.map(AccessScopeJson::images).flatMap(AccessKeyCreateCommand::unlessEmpty),
         expiry.seconds(),
         oldKey.description(),
         producer.request());
-  }
-
-  /**
-   * Returns what the old access key may do, such as pull or push. Refuses a scope with restrictions
-   * that only a newer Sealift release knows, because the new key would lack them and so have more
-   * rights.
-   */
-  private KeyPermission permission(AccessScopeJson scope) throws CommandFailure {
-    for (KeyPermission permission : KeyPermission.values()) {
-      AccessScopeJson knownScope = new AccessScopeJson(permission, scope.regions(), scope.images());
-      if (Objects.equals(ApiJson.tree(knownScope), ApiJson.tree(scope))) {
-        return permission;
-      }
-    }
-    throw CommandFailure.refused(
-        "the scope of %s is from a newer release; update this program to rotate the key"
-            .formatted(key()));
   }
 }
