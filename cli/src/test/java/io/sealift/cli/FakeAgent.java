@@ -15,6 +15,7 @@ import io.sealift.blocks.patch.PatchBuffers;
 import io.sealift.blocks.transfer.BlockReadRequest;
 import io.sealift.blocks.transfer.ChannelSegmentSource;
 import io.sealift.blocks.transfer.SealedChannel;
+import io.sealift.blocks.transfer.SegmentOffer;
 import io.sealift.blocks.transfer.SegmentReceiver;
 import io.sealift.blocks.transfer.SegmentSender;
 import io.sealift.coordinator.TestAgents;
@@ -51,6 +52,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -259,6 +261,15 @@ public final class FakeAgent implements AutoCloseable {
                 new ExchangeWire(exchange),
                 TransferCipher.ofAgent(announcement.key()),
                 StopSignal.NONE)) {
+      if (steps[2].equals("links")
+          && announcement.ticket() instanceof TransferTicket.Upload ticket) {
+        // Like an agent that must check the older version first, it links nothing in advance.
+        exchange.sendResponseHeaders(200, 0);
+        SegmentOffer offer = new SegmentOffer(channel);
+        var _ = offer.receive(ticket.geometry());
+        offer.answer(new BitSet());
+        return;
+      }
       int status = fault.applyAsInt(requests.incrementAndGet());
       if (status < 0) {
         return;

@@ -15,6 +15,7 @@ import io.sealift.agent.task.ChangeKeyHandler;
 import io.sealift.agent.task.CommitTargetHandler;
 import io.sealift.agent.task.CopySegmentHandler;
 import io.sealift.agent.task.DeleteSnapshotsHandler;
+import io.sealift.agent.task.LinkSegmentsHandler;
 import io.sealift.agent.task.PrepareTargetHandler;
 import io.sealift.agent.task.ReadManifestsHandler;
 import io.sealift.agent.task.TaskHandlerRegistry;
@@ -50,6 +51,11 @@ record TaskHandlerFactory(
                     unfinished.keyWrapper().on(auditContext),
                     sources.sourceKeys(),
                     runtime.ids()))
+        .with(
+            TaskMessage.LinkSegments.class,
+            auditContext ->
+                new LinkSegmentsHandler(
+                    unfinished.on(auditContext), committed.on(auditContext), sources, metrics))
         .with(
             TaskMessage.CopySegment.class,
             auditContext ->

@@ -3,7 +3,6 @@ package io.sealift.agent;
 import io.sealift.agent.UserCalls.Answer;
 import io.sealift.agent.UserCalls.Message;
 import io.sealift.agent.pull.PretendedLinks;
-import io.sealift.agent.snapshot.CommittedSnapshots;
 import io.sealift.agent.transfer.FaultProxy;
 import io.sealift.blocks.disk.BlockHashes;
 import io.sealift.blocks.disk.BlockSet;
@@ -21,14 +20,15 @@ import io.sealift.model.digest.Hashes;
 import io.sealift.model.release.ProgramRelease;
 import io.sealift.protocol.message.AgentMessage.AgentRegistered;
 import io.sealift.protocol.message.Endpoint;
+import io.sealift.protocol.message.FileSharing;
 import io.sealift.protocol.message.KeyProtection;
 import io.sealift.protocol.message.PreparedSnapshot;
 import io.sealift.protocol.message.ReportMessage;
 import io.sealift.protocol.message.ReportMessage.AttemptFailed;
 import io.sealift.protocol.message.ReportMessage.SegmentSealed;
 import io.sealift.protocol.message.ReportMessage.TargetPrepared;
-import io.sealift.protocol.message.SegmentFileName;
 import io.sealift.protocol.message.SegmentReceipt;
+import io.sealift.protocol.message.SegmentToCommit;
 import io.sealift.protocol.message.SerializedCatalogEntry;
 import io.sealift.protocol.message.SnapshotPlan;
 import io.sealift.protocol.message.SnapshotToCommit;
@@ -84,7 +84,8 @@ public final class FakeCoordinator implements AutoCloseable {
   /** Whether the targets of the next tasks are hubs. */
   boolean isPassedOn;
 
-  boolean isRepair;
+  /** Whether the next imports and copies may use the files of the older version. */
+  public Optional<FileSharing> sharing = Optional.empty();
 
   /** The key of the next imports. */
   KeyReference importKey = KeyReference.DEFAULT;
@@ -209,6 +210,7 @@ public final class FakeCoordinator implements AutoCloseable {
             compressed,
             prepared,
             base,
+            sharing,
             Optional.empty(),
             RIGHTS,
             soon()));
@@ -323,7 +325,7 @@ public final class FakeCoordinator implements AutoCloseable {
         transfer,
         base,
         base.map(id -> new TaskMessage.Patch(baseAtSource.isPresent(), isPassedOn)),
-        Optional.of(true).filter(any -> isRepair));
+        sharing);
   }
 
   void commit(
@@ -341,7 +343,7 @@ public final class FakeCoordinator implements AutoCloseable {
       PreparedSnapshot prepared,
       List<SegmentReceipt> receipts)
       throws Exception {
-    List<SegmentFileName> files = receipts.stream().map(CommittedSnapshots::fileOf).toList();
+    List<SegmentToCommit> files = receipts.stream().map(SegmentToCommit::of).toList();
     return region.run(
         new TaskMessage.CommitTarget(
             head(region), List.of(new SnapshotToCommit(plan, prepared, files, CATALOG))));

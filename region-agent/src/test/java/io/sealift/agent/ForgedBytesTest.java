@@ -175,7 +175,7 @@ class ForgedBytesTest {
     String manifest =
         Hashes.sha256Hex(Files.readAllBytes(FakeCoordinator.manifest(cluster.north, SOURCE)));
     SnapshotVerificationRange range =
-        new SnapshotVerificationRange(SOURCE, manifest, plan.digest(), 0, 2);
+        new SnapshotVerificationRange(SOURCE, manifest, plan.digest(), 0, 2, Optional.empty());
 
     ReportMessage report =
         cluster.north.run(

@@ -20,6 +20,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Rewrites a committed snapshot, as somebody can who has its data key and may write to its store.
@@ -30,7 +31,11 @@ record ForgedSnapshot(TestRegion region, SnapshotId id) {
     try (UnlockedSnapshot snapshot = open();
         SegmentEncryptor encryptor =
             new SegmentEncryptor(
-                snapshot.dataKey(), snapshot.manifest().context(), claimed, Salts.generate())) {
+                snapshot.dataKey(),
+                snapshot.manifest().context(),
+                claimed,
+                Salts.generate(),
+                Optional.empty())) {
       ByteArrayOutputStream frames = new ByteArrayOutputStream();
       for (int block : claimed.blocks().numbers()) {
         byte[] plain = blocks.block(0, block);

@@ -76,7 +76,8 @@ class NewerSnapshotTest {
 
   private List<SnapshotVerificationProblem> scrub(Manifest manifest) throws Exception {
     SnapshotVerificationRange range =
-        SnapshotVerificationRange.of(manifest.committedAs(Files.readAllBytes(file)), plan.digest());
+        SnapshotVerificationRange.of(
+            manifest.committedAs(Files.readAllBytes(file), true), plan.digest());
     var task =
         new TaskMessage.VerifySnapshots(cluster.head(north), List.of(range), Optional.empty());
     return FakeCoordinator.expect(north.run(task), ReportMessage.SnapshotsVerified.class)

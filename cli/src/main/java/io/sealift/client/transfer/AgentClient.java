@@ -6,6 +6,7 @@ import io.sealift.blocks.disk.DiskHashes;
 import io.sealift.blocks.transfer.BlockReadRequest;
 import io.sealift.blocks.transfer.RefusedByPeerException;
 import io.sealift.blocks.transfer.SealedChannel;
+import io.sealift.blocks.transfer.SegmentOffer;
 import io.sealift.blocks.transfer.SegmentSender;
 import io.sealift.client.ApiJson;
 import io.sealift.client.UpgradeNeededException;
@@ -41,6 +42,7 @@ import java.net.UnknownHostException;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Base64;
+import java.util.BitSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongConsumer;
@@ -140,6 +142,20 @@ public final class AgentClient {
           channel.onStored(onStored);
           var _ = sender.serve(channel, transfer, meter);
         });
+  }
+
+  /**
+   * Lists the disk's segments, and returns those that the agent has linked from the older version.
+   */
+  BitSet link(AgentTransferPermit.OfferedDisk disk, DiskHashes hashes, TransferMode transfer)
+      throws IOException, InterruptedException, FailureException {
+    BitSet linked = new BitSet();
+    transfer(
+        disk,
+        path("links", disk, "0"),
+        transfer,
+        channel -> linked.or(new SegmentOffer(channel).send(hashes)));
+    return linked;
   }
 
   /** Starts the download of one segment that holds data, and lets the caller receive it. */

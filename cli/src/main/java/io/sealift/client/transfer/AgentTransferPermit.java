@@ -70,13 +70,24 @@ public record AgentTransferPermit(
    *
    * @param digest for a download: the digest that the received data must match
    * @param uploaded for an upload: the segments that the image already has
+   * @param hasBase for an upload: whether the region has an older version of the disk
    */
   public record OfferedDisk(
       SnapshotId snapshotId,
       SnapshotGeometry geometry,
       String ticket,
       Optional<DiskDigest> digest,
-      Set<Integer> uploaded) {}
+      Set<Integer> uploaded,
+      boolean hasBase) {
+    public OfferedDisk(
+        SnapshotId snapshotId,
+        SnapshotGeometry geometry,
+        String ticket,
+        Optional<DiskDigest> digest,
+        Set<Integer> uploaded) {
+      this(snapshotId, geometry, ticket, digest, uploaded, false);
+    }
+  }
 
   /** Asks a coordinator where to upload the disks of an import. */
   public static Source ofUpload(ApiClient client, String jobId) {
@@ -116,7 +127,8 @@ public record AgentTransferPermit(
                     Optional.empty(),
                     disk.sealedSegments().stream()
                         .map(SegmentFileName::segment)
-                        .collect(Collectors.toSet()))));
+                        .collect(Collectors.toSet()),
+                    disk.baseSnapshotId().isPresent())));
   }
 
   private static AgentTransferPermit of(

@@ -1,6 +1,7 @@
 package io.sealift.client.transfer;
 
 import io.sealift.blocks.disk.BlockSet;
+import io.sealift.blocks.disk.DiskHashes;
 import io.sealift.blocks.patch.PatchBufferPool;
 import io.sealift.blocks.transfer.UploadPatchSender;
 import io.sealift.client.disk.LocalFileException;
@@ -14,6 +15,7 @@ import io.sealift.runtime.schedule.SystemRuntime;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -77,8 +79,10 @@ public final class ImageUpload {
   public UploadComplete run(AgentTransferPermit.Source permitSource, TransferProgress progress)
       throws IOException, InterruptedException {
     AgentTransferPermit permit = permitSource.fetch();
+    List<SegmentTransferRunner.SegmentRef> unconfirmedSegments = findMissingSegments(permit);
+    linkEqualSegments(permit);
     List<SegmentTransferRunner.SegmentRef> missingSegments =
-        findMissingSegments(permit).stream()
+        unconfirmedSegments.stream()
             .filter(segmentRef -> !storedSegments.contains(segmentRef))
             .toList();
     long totalBytes = disks.stream().mapToLong(disk -> disk.hashes().dataBytes()).sum();
@@ -114,6 +118,29 @@ public final class ImageUpload {
               disk.hashes().dataBlocks().stream().map(BlockSet::segment).toList()));
     }
     return new UploadComplete(uploaded);
+  }
+
+  /** Has the agent link the segments that equal the older version's, unless uploads have begun. */
+  private void linkEqualSegments(AgentTransferPermit permit) throws InterruptedException {
+    for (int disk = 0; disk < disks.size() && transfer != TransferMode.FULL; disk++) {
+      AgentTransferPermit.OfferedDisk offered = permit.disks().get(disk);
+      DiskHashes hashes = disks.get(disk).hashes();
+      if (!offered.hasBase() || !offered.uploaded().isEmpty()) {
+        continue;
+      }
+      try {
+        BitSet linked = new AgentClient(permit).link(offered, hashes, transfer);
+        for (BlockSet blocks : hashes.dataBlocks()) {
+          if (linked.get(blocks.segment())) {
+            storedSegments.add(
+                new SegmentTransferRunner.SegmentRef(disk, blocks.segment(), blocks.bytes()));
+          }
+        }
+      } catch (IOException | FailureException e) {
+        // The upload of an equal segment links it, too. Uploads retry, and report a lasting fault.
+        return;
+      }
+    }
   }
 
   private void awaitConfirmation(AgentTransferPermit.Source permitSource)

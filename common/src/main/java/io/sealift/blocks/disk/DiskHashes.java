@@ -173,6 +173,23 @@ public final class DiskHashes {
         .toList();
   }
 
+  /** Returns the segments with data that equal the other disk's, whose size may differ. */
+  public BitSet equalSegments(DiskHashes other) {
+    BitSet equal = new BitSet();
+    for (Segment segment : segments) {
+      int number = segment.number();
+      equal.set(
+          number,
+          geometry.hasSameBlocksAs(other.geometry)
+              && other
+                  .find(number)
+                  .filter(its -> MessageDigest.isEqual(its.hash, segment.hash))
+                  .isPresent()
+              && geometry.segmentLength(number) == other.geometry.segmentLength(number));
+    }
+    return equal;
+  }
+
   /** The number of bytes in the blocks that hold data. */
   public long dataBytes() {
     return segments.stream().mapToLong(segment -> segment.blocks.bytes()).sum();

@@ -19,7 +19,6 @@ public final class VerifiedBlockBuffer implements AutoCloseable {
   private int number = NO_BLOCK;
   private int length;
   private int frameLength;
-  private boolean isDecompressed;
 
   /** Reads one block in its stored, usually {@linkplain BlockCompression compressed}, form. */
   @FunctionalInterface
@@ -48,26 +47,11 @@ public final class VerifiedBlockBuffer implements AutoCloseable {
    */
   public boolean tryLoad(BlockHashes hashes, int block, FrameReader source)
       throws FailureException {
-    return tryLoad(hashes, block, source, BlockCheckCache.NONE);
-  }
 
-  /**
-   * Like {@link #tryLoad(BlockHashes, int, FrameReader)}, but does not repeat a check that {@code
-   * checks} remembers.
-   *
-   * @throws FailureException only if {@code source} throws it
-   */
-  public boolean tryLoad(
-      BlockHashes hashes, int block, FrameReader source, BlockCheckCache checkCache)
-      throws FailureException {
     number = NO_BLOCK;
-    isDecompressed = false;
     length = hashes.blocks().length(block);
     frameLength = source.readInto(frame);
-    if (frameLength == 0
-        || frameLength > length
-        || !checkCache.verify(
-            hashes, block, frame, frameLength, () -> matchesHash(hashes.of(block)))) {
+    if (frameLength == 0 || frameLength > length || !matchesHash(hashes.of(block))) {
       return false;
     }
     number = block;
@@ -75,20 +59,17 @@ public final class VerifiedBlockBuffer implements AutoCloseable {
   }
 
   private boolean matchesHash(byte[] hash) {
-    if (!decompress()) {
+    if (isCompressed() && !decompress()) {
       return false;
     }
     byte[] plain = isCompressed() ? decompressed : frame;
     return !Disk.isZero(plain, length) && MessageDigest.isEqual(hash, BlockHash.of(plain, length));
   }
 
-  /** Decompresses the frame if that is still necessary. Returns false if it is malformed. */
+  /** Returns false if the frame is malformed. */
   private boolean decompress() {
-    if (isCompressed() && !isDecompressed) {
-      decompressed = decompressed.length == 0 ? new byte[frame.length] : decompressed;
-      isDecompressed = BlockCompression.decompress(frame, frameLength, decompressed, length);
-    }
-    return !isCompressed() || isDecompressed;
+    decompressed = decompressed.length == 0 ? new byte[frame.length] : decompressed;
+    return BlockCompression.decompress(frame, frameLength, decompressed, length);
   }
 
   /**
@@ -115,9 +96,7 @@ public final class VerifiedBlockBuffer implements AutoCloseable {
   /** The plain bytes are at the start of this array, which must not be kept or changed. */
   public byte[] plain() {
     requireLoaded();
-    if (!decompress()) {
-      throw new IllegalStateException("a checked frame is malformed");
-    }
+
     return isCompressed() ? decompressed : frame;
   }
 

@@ -100,7 +100,12 @@ public final class SealedChannel implements AutoCloseable {
     QUESTION(9),
     ANSWER(10),
     /** How many plain bytes of the segment the agent has written so far (8 bytes). */
-    STORED(11);
+    STORED(11),
+
+    /**
+     * The {@link DiskHashes} of an import. The agent answers with the segments that it has linked.
+     */
+    SEGMENT_LIST(12);
 
     private final int code;
 

@@ -1,6 +1,5 @@
 package io.sealift.blocks.transfer;
 
-import io.sealift.blocks.disk.BlockCheckCache;
 import io.sealift.blocks.disk.BlockHashes;
 import io.sealift.blocks.disk.BlockSet;
 import io.sealift.blocks.disk.LocalBlockSource;
@@ -91,6 +90,13 @@ public final class SegmentReceiver {
     }
   }
 
+  /** Leaves out blocks that the writer has without receiving them. */
+  public void skip(BlockSet present) {
+    synchronized (writtenBlocks) {
+      writtenBlocks.or(present.toBitSet());
+    }
+  }
+
   /**
    * Writes those missing blocks that are available locally and match their hashes.
    *
@@ -98,17 +104,7 @@ public final class SegmentReceiver {
    *     has an outage; a block that does not match is no failure
    */
   public void reuseLocalBlocks(LocalBlockSource localSource) throws FailureException {
-    reuseLocalBlocks(localSource, BlockCheckCache.NONE);
-  }
 
-  /**
-   * Like {@link #reuseLocalBlocks(LocalBlockSource)}, but does not repeat the checks that {@code
-   * checkCache} remembers.
-   *
-   * @throws FailureException as {@link #reuseLocalBlocks(LocalBlockSource)} does
-   */
-  public void reuseLocalBlocks(LocalBlockSource localSource, BlockCheckCache checkCache)
-      throws FailureException {
     lock();
     try {
       for (int block : localSource.candidates(hashes).and(missing().toBitSet()).numbers()) {
@@ -118,8 +114,7 @@ public final class SegmentReceiver {
         if (buffer.tryLoad(
             hashes,
             block,
-            frameBuffer -> localSource.readFrame(blocks.segment(), block, frameBuffer),
-            checkCache)) {
+            frameBuffer -> localSource.readFrame(blocks.segment(), block, frameBuffer))) {
           writeBufferedBlock();
         }
       }

@@ -5,6 +5,7 @@ import io.sealift.model.SnapshotGeometry;
 import io.sealift.model.SnapshotId;
 import java.util.BitSet;
 import java.util.Collection;
+import java.util.Optional;
 
 /**
  * A snapshot with a durable manifest.
@@ -13,14 +14,16 @@ import java.util.Collection;
  * @param dataSegments the segments that hold data, in the form of {@link BlockBitmap}; all others
  *     are zero and not stored
  * @param plainBytes number of plain bytes in the blocks that hold data
- * @param storedBytes total length of the snapshot's files
+ * @param storedBytes total length of the snapshot's files, if it shared none of them
+ * @param addedBytes present if it uses files of older versions: the space that storing it took
  */
 public record CommittedSnapshot(
     SnapshotId snapshotId,
     String manifestDigest,
     String dataSegments,
     long plainBytes,
-    long storedBytes) {
+    long storedBytes,
+    Optional<Long> addedBytes) {
   /**
    * The extra stored bytes that {@link #fits} tolerates for the manifest and the block tables. On a
    * tiny disk, these can be larger than the data.
@@ -35,10 +38,20 @@ public record CommittedSnapshot(
     if (digits == 0 || digits % 2 != 0 || !Hex.hasDigits(dataSegments, digits)) {
       throw new IllegalArgumentException("data segments must be bytes in hexadecimal digits");
     }
-    if (plainBytes < 0 || storedBytes < 1) {
+    if (plainBytes < 0 || storedBytes < 1 || addedBytes.orElse(0L) < 0) {
       throw new IllegalArgumentException(
           "sizes out of range: %d bytes plain, %d stored".formatted(plainBytes, storedBytes));
     }
+  }
+
+  /** Describes a snapshot that uses no file of another one. */
+  public CommittedSnapshot(
+      SnapshotId snapshotId,
+      String manifestDigest,
+      String dataSegments,
+      long plainBytes,
+      long storedBytes) {
+    this(snapshotId, manifestDigest, dataSegments, plainBytes, storedBytes, Optional.empty());
   }
 
   /**
@@ -69,6 +82,12 @@ public record CommittedSnapshot(
         storedBytes);
   }
 
+  /** Returns this snapshot as one that uses files of older versions, and has added these bytes. */
+  public CommittedSnapshot adding(long bytes) {
+    return new CommittedSnapshot(
+        snapshotId, manifestDigest, dataSegments, plainBytes, storedBytes, Optional.of(bytes));
+  }
+
   /** Returns the segments that hold data. */
   public BitSet segments() {
     return BlockBitmap.toBitSet(dataSegments);
@@ -82,7 +101,8 @@ public record CommittedSnapshot(
     return dataSegments.length() == 2 * BlockBitmap.bytesFor(geometry.segmentCount())
         && segments().length() <= geometry.segmentCount()
         && plainBytes <= geometry.sizeBytes()
-        && storedBytes <= 2 * geometry.sizeBytes() + OVERHEAD_BYTES;
+        && storedBytes <= 2 * geometry.sizeBytes() + OVERHEAD_BYTES
+        && addedBytes.orElse(0L) <= 3 * geometry.sizeBytes() + OVERHEAD_BYTES;
   }
 
   public boolean hasData(int segment) {

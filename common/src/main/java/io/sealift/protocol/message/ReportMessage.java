@@ -108,6 +108,28 @@ public sealed interface ReportMessage extends MessageFromRegion {
     }
   }
 
+  /** Reports segments that equal the older version's, and whose files are durably linked. */
+  record SegmentsLinked(
+      TaskHeader head,
+      AttemptId attempt,
+      AgentId agentId,
+      SnapshotId snapshotId,
+      List<SegmentReceipt> receipts)
+      implements AttemptReport {
+    public static final int MAX_SEGMENTS = 500;
+
+    public SegmentsLinked {
+      receipts = List.copyOf(receipts);
+      if (receipts.size() > MAX_SEGMENTS) {
+        throw new IllegalArgumentException("a report has at most 500 linked segments");
+      }
+    }
+  }
+
+  /** Ends a task that links segments: those that no report has named must be copied. */
+  record LinkingEnded(TaskHeader head, AttemptId attempt, AgentId agentId)
+      implements AttemptReport {}
+
   /** The manifests of all the target's snapshots are durable. */
   record TargetCommitted(
       TaskHeader head, AttemptId attempt, AgentId agentId, List<CommittedSnapshot> snapshots)

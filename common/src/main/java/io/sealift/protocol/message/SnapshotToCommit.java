@@ -11,7 +11,7 @@ import java.util.List;
 public record SnapshotToCommit(
     SnapshotPlan plan,
     PreparedSnapshot prepared,
-    List<SegmentFileName> segments,
+    List<SegmentToCommit> segments,
     SerializedCatalogEntry catalog) {
   public SnapshotToCommit {
     segments = List.copyOf(segments);

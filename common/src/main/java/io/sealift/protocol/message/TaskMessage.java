@@ -24,7 +24,8 @@ public sealed interface TaskMessage {
    *
    * @param account the account that requested the target; if {@code key} is a customer key, this
    *     account must own it
-   * @param spaceBytes the most bytes that the target will store
+   * @param spaceBytes the most bytes that the target will store; 0 if a {@link LinkSegments} task
+   *     will check the space
    * @param grantTickets the tickets for fetching the source's data keys, in the order of {@code
    *     snapshots}; empty for an import
    */
@@ -49,6 +50,32 @@ public sealed interface TaskMessage {
   }
 
   /**
+   * Compare a copy's disks with their older versions: check the space for what differs, and link
+   * the equal segments. Those then need no {@link CopySegment}.
+   */
+  record LinkSegments(TaskHeader head, List<DiskToLink> disks) implements TaskMessage {
+    public LinkSegments {
+      disks = List.copyOf(disks);
+    }
+
+    // Omits the tickets, which must not be logged.
+    @Override
+    public String toString() {
+      return "link segments: " + head;
+    }
+  }
+
+  /** One disk of a {@link LinkSegments} task. {@link CopySegment} describes the fields. */
+  record DiskToLink(
+      SnapshotPlan snapshot,
+      PreparedSnapshot prepared,
+      String sourceDigest,
+      String pullTicket,
+      String grantTicket,
+      Optional<SnapshotId> base,
+      Optional<FileSharing> sharing) {}
+
+  /**
    * Copy one segment into this region.
    *
    * @param sourceDigest SHA-256 of the source's manifest, which names the segment's file
@@ -56,7 +83,7 @@ public sealed interface TaskMessage {
    * @param base an older version of the disk in this region. Blocks that it already has are not
    *     transferred. If it cannot be used, the whole segment is transferred
    * @param patch present if the changed blocks may come as a patch against the base
-   * @param isRepair true for a repair, which hashes each block even if it was checked before
+   * @param sharing present if the copy may use the files of the base
    */
   @RecordBuilder
   record CopySegment(
@@ -70,7 +97,7 @@ public sealed interface TaskMessage {
       TransferMode transfer,
       Optional<SnapshotId> base,
       Optional<Patch> patch,
-      Optional<Boolean> isRepair)
+      Optional<FileSharing> sharing)
       implements TaskMessage, TaskMessageCopySegmentBuilder.With {
     /**
      * Returns a copy of this task that reuses no older version, so that all blocks are transferred.

@@ -8,6 +8,7 @@ import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotGeometry;
 import io.sealift.model.SnapshotId;
 import io.sealift.model.digest.DiskDigest;
+import io.sealift.protocol.message.FileSharing;
 import io.sealift.protocol.message.PreparedSnapshot;
 import io.sealift.protocol.message.TaskHeader;
 import io.sealift.runtime.json.JsonFlag;
@@ -95,6 +96,7 @@ public sealed interface TransferTicket {
    *
    * @param compressed whether the store may compress the blocks
    * @param base an older version in the region. Its blocks need not be uploaded again
+   * @param sharing present if the import may use the files of the base
    * @param roomBytes the rest of the account's quota in the region; empty without a quota
    */
   record Upload(
@@ -104,6 +106,7 @@ public sealed interface TransferTicket {
       boolean compressed,
       PreparedSnapshot prepared,
       Optional<SnapshotId> base,
+      Optional<FileSharing> sharing,
       Optional<Long> roomBytes,
       Set<AccessRight> rights,
       Instant expires)

@@ -1,8 +1,7 @@
 package io.sealift.security.cipher;
 
 /**
- * AES-256-GCM with one key, 96-bit nonces and 128-bit tags. The tag is separate from the
- * ciphertext.
+ * AES-256-GCM with 96-bit nonces and 128-bit tags. The tag is separate from the ciphertext.
  *
  * <p>For each message, call {@link #begin} and then {@link #seal} or {@link #open}. Input and
  * output must not overlap. Implementations keep state between calls: use them from one thread at a
@@ -14,6 +13,9 @@ public interface AeadCipher extends AutoCloseable {
   int NONCE_LENGTH = 12;
 
   int TAG_LENGTH = 16;
+
+  /** Wipes the key, and uses a copy of this one for the next messages. Keeps the buffers. */
+  void changeKey(byte[] key);
 
   void begin(byte[] nonce, byte[] associatedData);
 

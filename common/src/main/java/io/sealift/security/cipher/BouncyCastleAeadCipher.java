@@ -26,7 +26,7 @@ final class BouncyCastleAeadCipher implements AeadCipher {
   private static final int TAIL_BUFFER_LENGTH = 1024;
 
   private final GCMModeCipher cipher = GCMBlockCipher.newInstance(AESEngine.newInstance());
-  private final KeyParameter key;
+  private KeyParameter key;
   private final byte[] tailBuffer = new byte[TAIL_BUFFER_LENGTH];
   private final byte[] tag = new byte[TAG_LENGTH];
   private byte[] nonce = new byte[0];
@@ -35,6 +35,13 @@ final class BouncyCastleAeadCipher implements AeadCipher {
   BouncyCastleAeadCipher(byte[] key) {
     AeadCipher.requireKey(key);
     this.key = new KeyParameter(key);
+  }
+
+  @Override
+  public void changeKey(byte[] newKey) {
+    AeadCipher.requireKey(newKey);
+    close();
+    key = new KeyParameter(newKey);
   }
 
   @Override

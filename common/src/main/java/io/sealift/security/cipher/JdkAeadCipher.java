@@ -36,6 +36,12 @@ final class JdkAeadCipher implements AeadCipher {
   }
 
   @Override
+  public void changeKey(byte[] newKey) {
+    AeadCipher.requireKey(newKey);
+    System.arraycopy(newKey, 0, key, 0, KEY_LENGTH);
+  }
+
+  @Override
   public void begin(byte[] nonce, byte[] associatedData) {
     AeadCipher.requireNonce(nonce);
     this.nonce = nonce;

@@ -99,8 +99,8 @@ final class TestMessages {
                     PLAN,
                     PREPARED,
                     List.of(
-                        new SegmentFileName(0, new AttemptId("a-76")),
-                        new SegmentFileName(1, ATTEMPT)),
+                        new SegmentToCommit(0, new AttemptId("a-76"), Optional.empty()),
+                        new SegmentToCommit(1, ATTEMPT, Optional.empty())),
                     new SerializedCatalogEntry("{}")))),
         new TaskMessage.DeleteSnapshots(HEAD, List.of(SNAPSHOT), List.of()),
         new TaskMessage.VerifySnapshots(

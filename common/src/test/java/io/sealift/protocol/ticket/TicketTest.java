@@ -84,6 +84,7 @@ class TicketTest {
                 SNAPSHOT, new SealId("c-1"), new WrappedKey(new KeyId("key-1"), 1, "AA==")),
             Optional.of(new SnapshotId("s-0")),
             Optional.empty(),
+            Optional.empty(),
             RIGHTS,
             EXPIRES),
         new TransferTicket.Download(

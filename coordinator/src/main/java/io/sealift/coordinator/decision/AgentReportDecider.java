@@ -15,6 +15,7 @@ import io.sealift.coordinator.decision.scrub.FaultySourceDecider;
 import io.sealift.coordinator.decision.scrub.IntegrityCheckDecider;
 import io.sealift.coordinator.policy.QuotaValidator;
 import io.sealift.coordinator.policy.copy.DeltaBaseSelector;
+import io.sealift.coordinator.policy.copy.SharedFiles;
 import io.sealift.coordinator.state.AgentTask;
 import io.sealift.coordinator.state.AgentTask.Segment;
 import io.sealift.coordinator.state.Operation;
@@ -33,6 +34,7 @@ import io.sealift.protocol.message.CommittedSnapshot;
 import io.sealift.protocol.message.PreparedSnapshot;
 import io.sealift.protocol.message.ReportMessage;
 import io.sealift.protocol.message.ReportMessage.AttemptReport;
+import io.sealift.protocol.message.TaskHeader;
 import io.sealift.protocol.view.SignedImage;
 import io.sealift.runtime.schedule.Backoff;
 import java.util.List;
@@ -49,7 +51,17 @@ record AgentReportDecider(DecisionContext context) implements Decider {
   void decide(ReportMessage message) {
     switch (message) {
       case ReportMessage.TargetPrepared prepared -> onTargetPrepared(prepared);
-      case ReportMessage.SegmentSealed sealed -> onSegmentSealed(sealed);
+      case ReportMessage.SegmentSealed sealed ->
+          onSegmentStored(
+              sealed.head(),
+              new SealedSegment(sealed.snapshotId(), sealed.receipt(), sealed.transferredBytes()));
+      case ReportMessage.SegmentsLinked linked ->
+          linked
+              .receipts()
+              .forEach(receipt ->
+                  onSegmentStored(
+                      linked.head(), new SealedSegment(linked.snapshotId(), receipt, 0)));
+      case ReportMessage.LinkingEnded ended -> onLinkingEnded(ended);
       case ReportMessage.TargetCommitted committed -> onTargetCommitted(committed);
       case ReportMessage.SnapshotsDeleted deleted -> {
         onSnapshotsDeleted(deleted);
@@ -119,18 +131,30 @@ record AgentReportDecider(DecisionContext context) implements Decider {
           snapshot.base().isPresent()
               ? snapshot.base()
               : baseSelector.selectForCopy(target.get(), disk, snapshot);
-      changes().put(snapshot.prepared(report.snapshots().get(disk)).withBase(base));
+      Snapshot prepared = snapshot.prepared(report.snapshots().get(disk)).withBase(base);
+      changes()
+          .put(prepared.withCheckedAt(new SharedFiles(state()).inheritedCheck(prepared, now())));
     }
     task(report).ifPresent(task -> changes().remove(task.key()));
     lifecycle().create(target.get());
   }
 
-  private void onSegmentSealed(ReportMessage.SegmentSealed report) {
-    Segment segment = new Segment(report.snapshotId(), report.receipt().segment());
-    Optional<TargetCopy> target = state().openWork().openTargetOf(report.snapshotId());
+  private void onLinkingEnded(ReportMessage.LinkingEnded report) {
+    Optional<AgentTask> task = task(report).filter(open -> open.work() instanceof AgentTask.Link);
+    if (task.isEmpty()) {
+      changes().countFenced();
+      return;
+    }
+    changes().remove(task.get().key());
+    state().target(task.get().targetId()).ifPresent(lifecycle()::commitIfComplete);
+  }
+
+  private void onSegmentStored(TaskHeader head, SealedSegment stored) {
+    Segment segment = new Segment(stored.snapshotId(), stored.receipt().segment());
+    Optional<TargetCopy> target = state().openWork().openTargetOf(stored.snapshotId());
     boolean isExpected =
         target.isPresent()
-            && target.get().id().equals(new TargetId(report.head().jobId(), report.head().region()))
+            && target.get().id().equals(new TargetId(head.jobId(), head.region()))
             && lifecycle().isPrepared(target.get())
             && !(target.get().state() instanceof TargetState.Committing)
             && isExpectedSegment(target.get(), segment);
@@ -140,13 +164,12 @@ record AgentReportDecider(DecisionContext context) implements Decider {
       changes().countFenced();
       return;
     }
-    Optional<String> quotaError = quotaError(target.get(), report.receipt().storedBytes());
+    Optional<String> quotaError = quotaError(target.get(), stored.receipt().storedBytes());
     if (quotaError.isPresent()) {
       lifecycle().fail(target.get(), FailureCode.QUOTA_EXCEEDED, quotaError.get());
       return;
     }
-    changes()
-        .put(new SealedSegment(segment.snapshotId(), report.receipt(), report.transferredBytes()));
+    changes().put(stored);
     state()
         .openWork()
         .taskFor(segment)

@@ -133,6 +133,9 @@ public record AgentTask(
   /** A task that runs the checks before a copy: key, permissions, space and source. */
   public record Prepare() implements Work {}
 
+  /** A task that links a target's equal segments. The others get their tasks after it. */
+  public record Link() implements Work {}
+
   /** A task that copies one segment of a target's snapshot. */
   public record Segment(SnapshotId snapshotId, int segment) implements Work, Comparable<Segment> {
     @Override
@@ -166,6 +169,9 @@ public record AgentTask(
       Optional<Long> maxBytesPerSecond,
       Optional<Scrub.Pass> reached)
       implements Work {
+    /** The placeholder job id of the tasks that check suspected damage. */
+    public static final CopyJobId SUSPICION_JOB_ID = new CopyJobId("j-suspicion");
+
     public Check {
       snapshots = List.copyOf(snapshots);
     }

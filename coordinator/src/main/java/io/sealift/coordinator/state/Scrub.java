@@ -74,6 +74,11 @@ public record Scrub(
     return KIND + region;
   }
 
+  /** How long a check of a file counts: the interval, or the default one if the scrub is off. */
+  public Duration maxCheckAge() {
+    return everySeconds > 0 ? Duration.ofSeconds(everySeconds) : DEFAULT_INTERVAL;
+  }
+
   public Scrub at(Pass progress) {
     return withPass(Optional.of(progress));
   }

@@ -34,6 +34,8 @@ import java.util.Optional;
  * @param compressed whether the store may compress its blocks. Every copy inherits it, too
  * @param damage set while the status is {@code DAMAGED}. A lost snapshot keeps it, in case it is
  *     found
+ * @param checkedAt present if it may use files of older versions without having read them: when the
+ *     oldest of these was written or checked
  */
 @RecordBuilder
 public record Snapshot(
@@ -55,7 +57,8 @@ public record Snapshot(
     DiskDigest digest,
     Optional<DiskSketch> sketch,
     boolean compressed,
-    Optional<Damage> damage)
+    Optional<Damage> damage,
+    Optional<Instant> checkedAt)
     implements Entity, SnapshotBuilder.With {
   public static final String KIND = "snapshot/";
 
@@ -127,6 +130,16 @@ public record Snapshot(
 
   public Snapshot damaged(Damage newDamage) {
     return withStatus(Status.DAMAGED).withDamage(Optional.of(newDamage));
+  }
+
+  /** Returns a time since which all its files were written or checked, apart from scrubs. */
+  public Instant filesCheckedAt() {
+    return checkedAt.orElse(createdAt);
+  }
+
+  /** Whether the snapshot is committed, and uses files that an older version has written. */
+  public boolean usesOlderFiles() {
+    return committed.flatMap(CommittedSnapshot::addedBytes).isPresent();
   }
 
   public boolean isLost() {

@@ -252,6 +252,11 @@ public final class FakeRegions {
       List<PreparedSnapshot> prepared =
           prepare.snapshots().stream().map(plan -> prepared(plan.snapshotId())).toList();
       reports.accept(new ReportMessage.TargetPrepared(task.head(), attempt, AGENT, prepared));
+      while (endsLinksAtOnce && all(TaskMessage.LinkSegments.class).findAny().isPresent()) {
+        perform(take(TaskMessage.LinkSegments.class));
+      }
+    } else if (task instanceof TaskMessage.LinkSegments) {
+      reports.accept(new ReportMessage.LinkingEnded(task.head(), attempt, AGENT));
     } else if (task instanceof TaskMessage.CopySegment copy) {
       SegmentReceipt receipt = receipt(copy.segment(), attempt, DATA_BYTES);
       reports.accept(
@@ -440,4 +445,9 @@ public final class FakeRegions {
         TestSigner.SIGNER.verifier(),
         now);
   }
+
+  /**
+   * Whether an agent that has prepared a copy also takes its next task, and finds nothing equal.
+   */
+  public boolean endsLinksAtOnce = true;
 }

@@ -33,7 +33,7 @@ final class TestTasks {
             new AgentTask.Check(
                 List.of(
                     new SnapshotVerificationRange(
-                        TARGET, "ab".repeat(32), TestDigests.of(TARGET), 0, 8)),
+                        TARGET, "ab".repeat(32), TestDigests.of(TARGET), 0, 8, Optional.empty())),
                 Optional.of(1L << 20),
                 Optional.of(new Scrub.Pass(AT, new Scrub.Position(AT, TARGET, 8), 0)))));
     all.put(

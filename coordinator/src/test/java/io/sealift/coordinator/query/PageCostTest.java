@@ -104,7 +104,7 @@ class PageCostTest {
             TestDigests.of(disk),
             Optional.empty(),
             true,
-            Optional.empty()));
+            Optional.empty(), Optional.empty()));
     put(
         new Image(
             new ImageId("m-" + number),

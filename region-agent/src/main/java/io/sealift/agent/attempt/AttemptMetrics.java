@@ -28,7 +28,8 @@ public final class AttemptMetrics {
     }
     readRequests().increment(0);
     // Register each counter at zero, or monitoring would miss its first increase.
-    List.of("copied", "sealed", "zero", "uploaded", "downloaded", "verified").forEach(this::bytes);
+    List.of("copied", "sealed", "linked", "zero", "uploaded", "downloaded", "verified")
+        .forEach(this::bytes);
     List.of("sealed", "failed").forEach(this::segments);
     List.of("running", "finished").forEach(this::duplicates);
     for (Class<?> kind : TaskMessage.class.getPermittedSubclasses()) {

@@ -1,7 +1,6 @@
 package io.sealift.agent.envelope;
 
 import io.sealift.blocks.patch.PageHasher;
-import io.sealift.security.cipher.AeadEngine;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
@@ -33,16 +32,6 @@ public final class CacheKey {
           key.derive(salt, "sealift/1/cache-file".getBytes(StandardCharsets.US_ASCII)));
     } finally {
       Arrays.fill(salt, (byte) 0);
-    }
-  }
-
-  /** Returns the MAC for checked frames, which the caller must close. */
-  public FrameMac frameMac() {
-    byte[] bytes = derive(key, "sealift/1/frame-mac");
-    try {
-      return new FrameMac(AeadEngine.best().create(bytes));
-    } finally {
-      Arrays.fill(bytes, (byte) 0);
     }
   }
 

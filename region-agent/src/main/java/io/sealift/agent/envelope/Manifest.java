@@ -10,12 +10,16 @@ import io.sealift.model.SortedLists;
 import io.sealift.model.digest.Hashes;
 import io.sealift.protocol.message.CommittedSnapshot;
 import io.sealift.protocol.message.MessageFormatException;
+import io.sealift.protocol.message.SegmentFileName;
 import io.sealift.protocol.message.SegmentReceipt;
 import io.sealift.protocol.message.SerializedCatalogEntry;
 import io.sealift.protocol.message.WrappedKey;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /**
  * Describes one sealed snapshot in one region: the file of each segment, and the wrapped data key.
@@ -59,7 +63,15 @@ public record Manifest(
     return SortedLists.find(segments, SegmentReceipt::segment, number);
   }
 
-  /** Total length of all segment files, in bytes. */
+  /** Returns the names of all files that the snapshot needs. */
+  public Set<SegmentFileName> files() {
+    return segments.stream()
+        .flatMap(receipt -> receipt.files().stream())
+        .map(SegmentReceipt.File::name)
+        .collect(Collectors.toSet());
+  }
+
+  /** Total length of all segment files in bytes, if the snapshot shared none of them. */
   public long storedBytes() {
     return segments.stream().mapToLong(SegmentReceipt::storedBytes).sum();
   }
@@ -111,10 +123,25 @@ public record Manifest(
   /**
    * Returns the summary of the snapshot that the journal stores. {@code file} is this manifest as
    * it was written to the store.
+   *
+   * @param hasHardLinks whether a linked file takes no space of its own
    */
-  public CommittedSnapshot committedAs(byte[] file) {
-    return CommittedSnapshot.of(
-        snapshotId, geometry(), segments, Hashes.sha256Hex(file), file.length);
+  public CommittedSnapshot committedAs(byte[] file, boolean hasHardLinks) {
+    CommittedSnapshot committed =
+        CommittedSnapshot.of(snapshotId, geometry(), segments, Hashes.sha256Hex(file), file.length);
+    long linkedBytes = totalLength(SegmentReceipt::linkedFiles);
+    return linkedBytes == 0
+        ? committed
+        : committed.adding(
+            file.length + totalLength(SegmentReceipt::files) - (hasHardLinks ? linkedBytes : 0));
+  }
+
+  private long totalLength(Function<SegmentReceipt, List<SegmentReceipt.File>> files) {
+    return segments.stream()
+        .map(files)
+        .flatMap(List::stream)
+        .mapToLong(SegmentReceipt.File::bytes)
+        .sum();
   }
 
   private static void requireFits(

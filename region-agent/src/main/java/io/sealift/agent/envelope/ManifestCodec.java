@@ -28,12 +28,16 @@ import java.util.Optional;
  * The text around BODY has only one valid spelling. {@code docs/dev/formats.md} lists the fields.
  */
 public final class ManifestCodec {
-  /** The longest file that is accepted, in bytes. 32,768 segments need 9 to 19 MiB. */
-  public static final int MAX_LENGTH = 20 << 20;
+  /** The longest file that is accepted, in bytes. 32,768 segments need 9 to 24 MiB. */
+  public static final int MAX_LENGTH = 26 << 20;
 
   public static final int MAX_SEGMENTS = 32_768;
 
   private static final int VERSION = DataFormat.CURRENT;
+
+  /** The first release that reads segment files of format 3. */
+  private static final Optional<String> NEEDED_RELEASE = Optional.of("0.4.0");
+
   private static final String FORMAT = "sealift-manifest";
   private static final int HMAC_LENGTH = 32;
   private static final byte[] START = ascii("{\"manifest\":");
@@ -155,6 +159,7 @@ public final class ManifestCodec {
   private record Body(
       String format,
       int version,
+      Optional<String> needsRelease,
       RegionId region,
       SnapshotId snapshotId,
       SealId sealId,
@@ -167,6 +172,7 @@ public final class ManifestCodec {
       return new Body(
           FORMAT,
           VERSION,
+          NEEDED_RELEASE,
           manifest.region(),
           manifest.snapshotId(),
           manifest.sealId(),

@@ -33,19 +33,30 @@ public final class PartialSegmentHead implements AutoCloseable {
   /**
    * Recovers the block table of a segment file that an interrupted attempt has left.
    *
-   * @param head the first {@link SegmentEncryptor#headLength} bytes of the file
+   * @param head the first {@link SegmentDecryptor#headLength} bytes of the file
    */
   public PartialSegmentHead(DataKey dataKey, SealContext context, int segment, byte[] head) {
-    byte[] salt =
-        Arrays.copyOfRange(head, SegmentFormat.SALT_OFFSET, SegmentFormat.COMMITMENT_OFFSET);
-    this.cipher = new SegmentCipher(dataKey, context, segment, salt, AeadEngine.best());
+    this.cipher =
+        new SegmentCipher(
+            new SegmentKeys(dataKey, context, segment, head, Optional.empty()),
+            context,
+            segment,
+            head,
+            AeadEngine.best());
     int blockCount = context.geometry().blocksIn(segment);
     // Try the complete block table first: the interrupted attempt may have finished its file, and
     // only failed to store or report it.
     Optional<byte[]> finishedTable = cipher.openTable(head);
     this.table = finishedTable.orElseGet(() -> new byte[blockCount * SegmentFormat.ENTRY_LENGTH]);
-    for (int block = 0; block < blockCount && finishedTable.isEmpty(); block++) {
-      readRecoveryRecord(head, block);
+    for (int block = 0; block < blockCount; block++) {
+      if (finishedTable.isEmpty()) {
+        readRecoveryRecord(head, block);
+      } else if (SegmentFormat.isOverlay(head)
+          && ByteBuffer.wrap(table).getLong(SegmentFormat.baseEntryOffset(blockCount, block))
+              != 0) {
+        // The frame is in the base file, so this file lacks it.
+        ByteBuffer.wrap(table).putInt(block * SegmentFormat.ENTRY_LENGTH, 0);
+      }
     }
   }
 
@@ -104,6 +115,7 @@ public final class PartialSegmentHead implements AutoCloseable {
 
   @Override
   public void close() {
+    Arrays.fill(table, (byte) 0);
     cipher.close();
   }
 }

@@ -3,76 +3,64 @@ package io.sealift.agent.envelope;
 import io.sealift.security.cipher.AeadCipher;
 import io.sealift.security.cipher.AeadEngine;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Optional;
 
 /**
- * The cipher of one segment file. Derives its key from data key, salt, context and segment number,
- * and sets the nonce and the associated data of each message. For one thread at a time.
+ * The cipher of one segment file. Sets the key, the nonce and the associated data of each message.
+ * For one thread at a time.
  *
  * <pre>
- *   nonce, 12 bytes:  u32 message kind (0 block, 1 table, 2 padding, 3 note) ‖ u64 index of the block on the disk (else 0)
- *   data of a block:  header 64 ‖ u64 index on the disk ‖ u32 length of the frame ‖ u64 disk size ‖ u64 block count ‖ u64 segment size
- *   data of the table: header, salt and commitment ‖ u64 disk size ‖ u64 block count ‖ u64 segment size
+ *   nonce, 12 bytes:   u32 message kind (0 block, 1 table, 2 padding, 3 note) ‖ u64 index of the block on the disk (else 0)
+ *   data of the table: header, salt and commitment
  * </pre>
  *
- * <p>GCM is safe only if a key never uses a nonce twice. Each attempt has a new salt and so a new
- * key. Within an attempt, each block is sealed at most once.
+ * <p>GCM is safe only if a key never uses a nonce twice. Each attempt has a new salt and so new
+ * keys. Within an attempt, each block is sealed at most once.
  */
 final class SegmentCipher implements AutoCloseable {
+  private static final int BLOCK_MESSAGE = 0;
   private static final int TABLE_MESSAGE = 1;
   private static final int PADDING_MESSAGE = 2;
   private static final int RECOVERY_RECORD_MESSAGE = 3;
-  private static final byte[] SEGMENT_LABEL =
-      "sealift/1/segment".getBytes(StandardCharsets.US_ASCII);
-  private static final byte[] COMMITMENT_LABEL =
-      "sealift/1/commitment".getBytes(StandardCharsets.US_ASCII);
+  private static final byte[] NO_DATA = {};
 
   private final SealContext context;
   private final long firstBlock;
-  private final byte[] commitment;
+  private final byte[] header;
+  private final SegmentKeys keys;
   private final AeadCipher cipher;
-  private final byte[] blockAad;
-  private final ByteBuffer blockAadBuffer;
-  private final byte[] nonce = new byte[AeadCipher.NONCE_LENGTH];
-  private final ByteBuffer nonceBuffer = ByteBuffer.wrap(nonce);
 
-  SegmentCipher(DataKey dataKey, SealContext context, int segment, byte[] salt, AeadEngine engine) {
+  /** Takes ownership of the keys. {@code head} has at least the file's header. */
+  SegmentCipher(
+      SegmentKeys keys, SealContext context, int segment, byte[] head, AeadEngine engine) {
     this.context = context;
     this.firstBlock = context.geometry().firstBlock(segment);
-    this.commitment = dataKey.derive(salt, info(COMMITMENT_LABEL, context, segment));
-    byte[] key = dataKey.derive(salt, info(SEGMENT_LABEL, context, segment));
-    this.cipher = engine.create(key);
-    Arrays.fill(key, (byte) 0);
-    this.blockAad =
-        new byte
-            [SegmentFormat.HEADER_LENGTH
-                + Long.BYTES
-                + Integer.BYTES
-                + SealContext.GEOMETRY_LENGTH];
-    this.blockAadBuffer = ByteBuffer.wrap(blockAad);
-    SegmentFormat.putHeader(blockAadBuffer, context, segment);
-    blockAadBuffer.putLong(0).putInt(0);
-    context.encodeGeometry(blockAadBuffer);
+    this.header = Arrays.copyOf(head, SegmentFormat.HEADER_LENGTH);
+    this.keys = keys;
+    this.cipher = engine.create(new byte[AeadCipher.KEY_LENGTH]);
   }
 
-  /** The key commitment, which proves that a file was sealed under this key. Not a secret. */
-  byte[] commitment() {
-    return commitment;
+  SegmentKeys keys() {
+    return keys;
   }
 
   /**
-   * Returns the cipher with the nonce and associated data set for one block. {@code block} is its
-   * index in the segment, and {@code length} its stored size in bytes.
+   * Returns the cipher, initialized for one frame of this file. {@code block} is its index in the
+   * segment, and {@code length} its stored size in bytes.
    */
   AeadCipher forBlock(int block, int length) {
-    long diskBlock = firstBlock + block;
-    blockAadBuffer.putLong(SegmentFormat.HEADER_LENGTH, diskBlock);
-    blockAadBuffer.putInt(SegmentFormat.HEADER_LENGTH + Long.BYTES, length);
-    nonceBuffer.putInt(0, 0).putLong(Integer.BYTES, diskBlock);
-    cipher.begin(nonce, blockAad);
-    return cipher;
+    byte[] data = NO_DATA;
+    if (SegmentFormat.hasOneKey(header)) {
+      ByteBuffer place = ByteBuffer.allocate(header.length + Long.BYTES + Integer.BYTES);
+      data = withGeometry(place.put(header).putLong(firstBlock + block).putInt(length).array());
+    }
+    return begin(keys.frameKey(block), BLOCK_MESSAGE, firstBlock + block, data);
+  }
+
+  /** Returns the cipher, initialized for one frame of the base file. Wipes the key. */
+  AeadCipher forBaseBlock(int block, byte[] frameKey) {
+    return begin(frameKey, BLOCK_MESSAGE, firstBlock + block, NO_DATA);
   }
 
   /**
@@ -80,9 +68,7 @@ final class SegmentCipher implements AutoCloseable {
    * record}, which keeps the block readable in an unfinished file.
    */
   AeadCipher forRecoveryRecord(int block) {
-    nonceBuffer.putInt(0, RECOVERY_RECORD_MESSAGE).putLong(Integer.BYTES, firstBlock + block);
-    cipher.begin(nonce, new byte[0]);
-    return cipher;
+    return begin(keys.headKey(), RECOVERY_RECORD_MESSAGE, firstBlock + block, NO_DATA);
   }
 
   /**
@@ -91,9 +77,8 @@ final class SegmentCipher implements AutoCloseable {
    */
   byte[] padding(int length) {
     byte[] padding = new byte[length];
-    nonceBuffer.putInt(0, PADDING_MESSAGE).putLong(Integer.BYTES, 0);
-    cipher.begin(nonce, new byte[0]);
-    cipher.seal(new byte[length], 0, length, padding, 0);
+    begin(keys.headKey(), PADDING_MESSAGE, 0, NO_DATA)
+        .seal(new byte[length], 0, length, padding, 0);
     return padding;
   }
 
@@ -102,8 +87,7 @@ final class SegmentCipher implements AutoCloseable {
    * contain the header, salt and key commitment.
    */
   void sealTable(byte[] table, byte[] head) {
-    beginTable(head);
-    cipher.seal(table, 0, table.length, head, SegmentFormat.TABLE_OFFSET);
+    forTable(head).seal(table, 0, table.length, head, SegmentFormat.TABLE_OFFSET);
     cipher.copyTag(head, head.length - SegmentFormat.TAG_LENGTH);
   }
 
@@ -115,8 +99,7 @@ final class SegmentCipher implements AutoCloseable {
     int end = head.length - SegmentFormat.TAG_LENGTH;
     byte[] table = new byte[end - SegmentFormat.TABLE_OFFSET];
     byte[] tag = Arrays.copyOfRange(head, end, head.length);
-    beginTable(head);
-    return cipher.open(head, SegmentFormat.TABLE_OFFSET, table.length, tag, table, 0)
+    return forTable(head).open(head, SegmentFormat.TABLE_OFFSET, table.length, tag, table, 0)
         ? Optional.of(table)
         : Optional.empty();
   }
@@ -124,20 +107,29 @@ final class SegmentCipher implements AutoCloseable {
   @Override
   public void close() {
     cipher.close();
+    keys.close();
   }
 
-  private void beginTable(byte[] head) {
-    ByteBuffer aad = ByteBuffer.allocate(SegmentFormat.TABLE_OFFSET + SealContext.GEOMETRY_LENGTH);
-    aad.put(head, 0, SegmentFormat.TABLE_OFFSET);
-    context.encodeGeometry(aad);
-    nonceBuffer.putInt(0, TABLE_MESSAGE).putLong(Integer.BYTES, 0);
-    cipher.begin(nonce, aad.array());
+  private AeadCipher forTable(byte[] head) {
+    byte[] data = Arrays.copyOf(head, SegmentFormat.TABLE_OFFSET);
+    return begin(
+        keys.headKey(),
+        TABLE_MESSAGE,
+        0,
+        SegmentFormat.hasOneKey(header) ? withGeometry(data) : data);
   }
 
-  private static byte[] info(byte[] label, SealContext context, int segment) {
-    ByteBuffer info = ByteBuffer.allocate(label.length + SealContext.LENGTH + Integer.BYTES);
-    info.put(label);
-    context.encode(info);
-    return info.putInt(segment).array();
+  private byte[] withGeometry(byte[] data) {
+    ByteBuffer all = ByteBuffer.allocate(data.length + SealContext.GEOMETRY_LENGTH).put(data);
+    context.encodeGeometry(all);
+    return all.array();
+  }
+
+  private AeadCipher begin(byte[] key, int kind, long index, byte[] data) {
+    cipher.changeKey(key);
+    Arrays.fill(key, (byte) 0);
+    cipher.begin(
+        ByteBuffer.allocate(AeadCipher.NONCE_LENGTH).putInt(kind).putLong(index).array(), data);
+    return cipher;
   }
 }

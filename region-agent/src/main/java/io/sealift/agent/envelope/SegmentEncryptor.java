@@ -4,7 +4,6 @@ import io.sealift.blocks.disk.BlockHashes;
 import io.sealift.blocks.disk.BlockSet;
 import io.sealift.model.AttemptId;
 import io.sealift.model.SnapshotGeometry;
-import io.sealift.model.digest.Hashes;
 import io.sealift.protocol.message.SegmentReceipt;
 import io.sealift.security.cipher.AeadCipher;
 import io.sealift.security.cipher.AeadEngine;
@@ -12,6 +11,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.Objects;
+import java.util.Optional;
 
 /**
  * Encrypts the blocks of one segment for one attempt. Afterwards it creates the rest of the segment
@@ -29,9 +29,10 @@ public final class SegmentEncryptor implements AutoCloseable {
   private final SegmentCipher segmentCipher;
   private final byte[] head;
   private final byte[] table;
+  private final BlockSet ownBlocks;
   private final BitSet unsealed;
   private final BitSet hasRecoveryRecord = new BitSet();
-  private long frameBytes;
+
   private boolean finished;
 
   /** The bytes of a segment file before its frames and after them. */
@@ -42,31 +43,65 @@ public final class SegmentEncryptor implements AutoCloseable {
    * Creates a sealer for the blocks listed in {@code hashes}, which must not be empty.
    *
    * @param salt 32 new random bytes
+   * @param base present for an overlay: the blocks that it leaves out
    */
-  public SegmentEncryptor(DataKey dataKey, SealContext context, BlockHashes hashes, byte[] salt) {
-    this(dataKey, context, hashes, salt, AeadEngine.best());
+  public SegmentEncryptor(
+      DataKey dataKey,
+      SealContext context,
+      BlockHashes hashes,
+      byte[] salt,
+      Optional<BaseFrames> base) {
+    this(dataKey, context, hashes, salt, base, AeadEngine.best());
   }
 
   SegmentEncryptor(
-      DataKey dataKey, SealContext context, BlockHashes hashes, byte[] salt, AeadEngine engine) {
+      DataKey dataKey,
+      SealContext context,
+      BlockHashes hashes,
+      byte[] salt,
+      Optional<BaseFrames> base,
+      AeadEngine engine) {
     if (salt.length != SegmentFormat.SALT_LENGTH) {
       throw new IllegalArgumentException("segment salt must have 32 bytes: " + salt.length);
     }
     this.hashes = hashes;
     this.blocks = hashes.blocks();
-    this.unsealed = blocks.toBitSet();
+    this.ownBlocks = base.map(frames -> blocks.without(frames.blocks().toBitSet())).orElse(blocks);
+    this.unsealed = ownBlocks.toBitSet();
     int segment = blocks.segment();
-    this.segmentCipher = new SegmentCipher(dataKey, context, segment, salt, engine);
-    this.head = new byte[headLength(context.geometry(), segment)];
-    this.table = new byte[context.geometry().blocksIn(segment) * SegmentFormat.ENTRY_LENGTH];
-    ByteBuffer headBuffer = ByteBuffer.wrap(head);
-    SegmentFormat.putHeader(headBuffer, context, segment);
-    headBuffer.put(salt).put(segmentCipher.commitment());
+    int blockCount = context.geometry().blocksIn(segment);
+    this.head = new byte[SegmentFormat.headLength(blockCount, base.isPresent())];
+    this.table = new byte[SegmentFormat.tableLength(blockCount, base.isPresent())];
+    base.ifPresent(frames -> frames.writeTo(table, hashes));
+
+    ByteBuffer headBuffer =
+        ByteBuffer.wrap(head)
+            .put(SegmentFormat.header(context, segment, base.isPresent()))
+            .put(salt);
+    SegmentKeys keys = new SegmentKeys(dataKey, context, segment, head, Optional.empty());
+    headBuffer.put(keys.commitment());
+    this.segmentCipher = new SegmentCipher(keys, context, segment, head, engine);
   }
 
-  /** Number of bytes before the first frame in this segment's file. */
+  /** Number of bytes before the first frame in this segment's file, unless that is an overlay. */
   public static int headLength(SnapshotGeometry geometry, int segment) {
-    return SegmentFormat.headLength(geometry.blocksIn(segment));
+    return SegmentFormat.headLength(geometry.blocksIn(segment), false);
+  }
+
+  /** The most bytes that any file of this segment has while it is written. */
+  public static long maxFileLength(SnapshotGeometry geometry, int segment) {
+    return SegmentFormat.headLength(geometry.blocksIn(segment), true)
+        + geometry.segmentLength(segment);
+  }
+
+  /** Number of bytes before the first frame in this file. */
+  public int headLength() {
+    return head.length;
+  }
+
+  /** The blocks that this file holds. */
+  public BlockSet ownBlocks() {
+    return ownBlocks;
   }
 
   /**
@@ -97,7 +132,6 @@ public final class SegmentEncryptor implements AutoCloseable {
         .putInt(entryOffset, length)
         .put(entryOffset + SegmentFormat.ENTRY_HASH_OFFSET, hashes.of(block));
     cipher.copyTag(table, entryOffset + SegmentFormat.ENTRY_TAG_OFFSET);
-    frameBytes += length;
   }
 
   /**
@@ -139,22 +173,21 @@ public final class SegmentEncryptor implements AutoCloseable {
     }
     finished = true;
     segmentCipher.sealTable(table, head);
-    long paddedLength = SegmentFormat.paddedLength(blocks, frameBytes);
-    return new HeadAndPadding(
-        head,
-        segmentCipher.padding((int) (paddedLength - frameBytes)),
-        new SegmentReceipt(
-            blocks.segment(),
-            attempt,
-            blocks.count(),
-            blocks.bytes(),
-            head.length + paddedLength,
-            Hashes.sha256Hex(head)));
+    try {
+      SegmentHead finishedHead = new SegmentHead(blocks.geometry(), blocks.segment(), head, table);
+      return new HeadAndPadding(
+          head,
+          segmentCipher.padding((int) (finishedHead.fileLength() - finishedHead.paddingOffset())),
+          finishedHead.receipt(attempt));
+    } catch (EnvelopeException e) {
+      throw new IllegalStateException("cannot read a table that was just written", e);
+    }
   }
 
   @Override
   public void close() {
     finished = true;
+    Arrays.fill(table, (byte) 0);
     segmentCipher.close();
   }
 }

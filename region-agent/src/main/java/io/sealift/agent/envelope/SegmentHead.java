@@ -10,24 +10,31 @@ import io.sealift.protocol.message.SegmentReceipt;
 import io.sealift.security.cipher.BlockHash;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
 
 /**
- * The decrypted block table of a segment file. It is authentic, but any holder of the data key can
- * write one. So its hashes must still be checked against the disk digest.
+ * The decrypted block table of a segment file, without the keys. It is authentic, but any holder of
+ * the file's key can write one. So its hashes must still be checked against the disk digest.
+ *
+ * <p>Offsets count as if the base file followed the overlay. So the two are read like one file.
  *
  * <p>Immutable; safe for use by many threads. {@code block} is an index within the segment.
  */
 public final class SegmentHead {
-  private final byte[] table;
+  private final byte[] entries;
   private final String digest;
   private final BlockHashes hashes;
-
-  /** The start of each block's frame, followed by the start of the padding. */
   private final long[] offsets;
+  private final BitSet baseBlocks = new BitSet();
+  private final long paddingOffset;
+  private final long fileLength;
+  private final Optional<SegmentReceipt.Overlay> overlay;
 
   /**
    * Parses and validates the decrypted block table of a segment file.
@@ -36,29 +43,77 @@ public final class SegmentHead {
    */
   SegmentHead(SnapshotGeometry geometry, int segment, byte[] head, byte[] table)
       throws EnvelopeException {
-    this.table = table;
+    int blockCount = geometry.blocksIn(segment);
+    this.entries = Arrays.copyOf(table, blockCount * SegmentFormat.ENTRY_LENGTH);
     this.digest = Hashes.sha256Hex(head);
-    this.offsets = new long[geometry.blocksIn(segment) + 1];
-    offsets[0] = head.length;
+    this.hashes = readHashes(geometry, segment);
+    this.offsets = new long[blockCount];
+
+    long end = head.length;
+    for (int block : hashes.blocks().numbers()) {
+      if (SegmentFormat.isOverlay(head)) {
+        offsets[block] =
+            ByteBuffer.wrap(table).getLong(SegmentFormat.baseEntryOffset(blockCount, block));
+        baseBlocks.set(block, offsets[block] != 0);
+      }
+      if (!baseBlocks.get(block)) {
+        offsets[block] = end;
+        end += storedLength(block);
+      }
+    }
+    this.paddingOffset = end;
+    this.fileLength =
+        head.length
+            + SegmentFormat.paddedLength(hashes.blocks().without(baseBlocks), end - head.length);
+    this.overlay = SegmentFormat.isOverlay(head) ? Optional.of(readBase(table)) : Optional.empty();
+  }
+
+  private BlockHashes readHashes(SnapshotGeometry geometry, int segment) throws EnvelopeException {
     BitSet dataBlocks = new BitSet();
     ByteArrayOutputStream hashBytes = new ByteArrayOutputStream();
     for (int block = 0; block < geometry.blocksIn(segment); block++) {
-      int entryOffset = block * SegmentFormat.ENTRY_LENGTH;
-      int length = ByteBuffer.wrap(table).getInt(entryOffset);
+      int length = storedLength(block);
       if (length < 0 || length > geometry.blockLength(segment, block)) {
         throw new EnvelopeException("block table: block %d has a wrong length".formatted(block));
       }
-      offsets[block + 1] = offsets[block] + length;
       if (length > 0) {
         dataBlocks.set(block);
-        hashBytes.write(table, entryOffset + SegmentFormat.ENTRY_HASH_OFFSET, BlockHash.LENGTH);
+        hashBytes.write(
+            entries,
+            block * SegmentFormat.ENTRY_LENGTH + SegmentFormat.ENTRY_HASH_OFFSET,
+            BlockHash.LENGTH);
       }
     }
     if (dataBlocks.isEmpty()) {
       throw new EnvelopeException("block table: no block holds data");
     }
-    this.hashes =
-        new BlockHashes(new BlockSet(geometry, segment, dataBlocks), hashBytes.toByteArray());
+    return new BlockHashes(new BlockSet(geometry, segment, dataBlocks), hashBytes.toByteArray());
+  }
+
+  /** Reads the base file's name and length, and moves its frames' offsets behind the overlay. */
+  private SegmentReceipt.Overlay readBase(byte[] table) throws EnvelopeException {
+    int start = SegmentFormat.baseEntryOffset(offsets.length, offsets.length);
+    SegmentReceipt.Overlay files;
+    try {
+      files =
+          new SegmentReceipt.Overlay(
+              fileLength,
+              new AttemptId(
+                  new String(table, start, SegmentFormat.ATTEMPT_LENGTH, StandardCharsets.US_ASCII)
+                      .trim()),
+              ByteBuffer.wrap(table).getLong(start + SegmentFormat.ATTEMPT_LENGTH));
+    } catch (IllegalArgumentException e) {
+      throw new EnvelopeException("block table: names no base file", e);
+    }
+    long end = 0;
+    for (int block : baseBlocks.stream().toArray()) {
+      if (offsets[block] < end || offsets[block] > files.baseBytes() - storedLength(block)) {
+        throw new EnvelopeException("block table: block %d has a wrong offset".formatted(block));
+      }
+      end = offsets[block] + storedLength(block);
+      offsets[block] += fileLength;
+    }
+    return files;
   }
 
   /** The blocks that hold data, and their hashes. All other blocks are zero. */
@@ -66,36 +121,53 @@ public final class SegmentHead {
     return hashes;
   }
 
-  /**
-   * Returns the file offset of the block's frame. An all-zero block has no frame, so the next
-   * frame's offset is returned.
-   */
+  /** Returns the offset of the frame of a block that holds data. */
   public long offset(int block) {
     return offsets[block];
   }
 
   /** Length of the block's frame in bytes; 0 for a zero block. */
   public int storedLength(int block) {
-    return (int) (offsets[block + 1] - offsets[block]);
+    return ByteBuffer.wrap(entries).getInt(block * SegmentFormat.ENTRY_LENGTH);
+  }
+
+  /** Returns the total length of these blocks' frames. */
+  public long storedLength(BlockSet blocks) {
+    return Arrays.stream(blocks.numbers()).mapToLong(this::storedLength).sum();
+  }
+
+  public boolean isInBase(int block) {
+    return baseBlocks.get(block);
+  }
+
+  /** Returns the blocks that a newer overlay can take from this segment's base or only file. */
+  public BitSet blocksOfBase() {
+    return overlay.isPresent() ? (BitSet) baseBlocks.clone() : hashes.blocks().toBitSet();
   }
 
   /** Position of the padding in the file. It is the file's length if there is none. */
   public long paddingOffset() {
-    return offsets[offsets.length - 1];
+    return paddingOffset;
   }
 
+  /** Length of the file that starts with this head. */
   public long fileLength() {
-    return offsets[0] + SegmentFormat.paddedLength(hashes.blocks(), paddingOffset() - offsets[0]);
+    return fileLength;
   }
 
-  /**
-   * Returns the {@link SegmentReceipt} (sizes and digest) that describes this segment file, as
-   * written by the given attempt.
-   */
+  /** Describes this segment, as written by the given attempt. */
   public SegmentReceipt receipt(AttemptId attempt) {
     BlockSet blocks = hashes.blocks();
     return new SegmentReceipt(
-        blocks.segment(), attempt, blocks.count(), blocks.bytes(), fileLength(), digest);
+        blocks.segment(),
+        attempt,
+        blocks.count(),
+        blocks.bytes(),
+        SegmentFormat.headLength(offsets.length, false)
+            + SegmentFormat.paddedLength(blocks, storedLength(blocks)),
+        digest,
+        overlay,
+        Optional.empty());
   }
 
   /**
@@ -104,25 +176,30 @@ public final class SegmentHead {
    * one.
    */
   public boolean matches(SegmentReceipt receipt) {
-    return receipt.equals(receipt(receipt.attempt()));
+    return receipt.equals(receipt(receipt.attempt()).withKeyMask(receipt.keyMask()));
   }
 
   byte[] tag(int block) {
     int tagOffset = block * SegmentFormat.ENTRY_LENGTH + SegmentFormat.ENTRY_TAG_OFFSET;
-    return Arrays.copyOfRange(table, tagOffset, tagOffset + SegmentFormat.TAG_LENGTH);
+    return Arrays.copyOfRange(entries, tagOffset, tagOffset + SegmentFormat.TAG_LENGTH);
   }
 
-  /** Returns where these blocks are in the file, in as few ranges as possible. */
+  /** Returns those of the blocks that hold data, in the order of their offsets. */
+  public int[] inFileOrder(BitSet blocks) {
+    BlockSet wanted = hashes.blocks().and(blocks);
+    return IntStream.concat(
+            Arrays.stream(wanted.without(baseBlocks).numbers()),
+            Arrays.stream(wanted.and(baseBlocks).numbers()))
+        .toArray();
+  }
+
+  /** Returns where these blocks are, in as few ascending ranges as possible. */
   public List<ByteRange> rangesOf(BitSet blocks) {
     List<ByteRange> ranges = new ArrayList<>();
-    for (int from = blocks.nextSetBit(0); from >= 0; from = blocks.nextSetBit(from)) {
-      int to = from;
-      // Zero blocks have no bytes in the file, so they do not separate two ranges.
-      while (to < offsets.length - 1 && (blocks.get(to) || storedLength(to) == 0)) {
-        to++;
-      }
-      ranges.add(new ByteRange(offsets[from], offsets[to]));
-      from = to;
+    for (int block : inFileOrder(blocks)) {
+      boolean continues = !ranges.isEmpty() && ranges.getLast().end() == offsets[block];
+      long first = continues ? ranges.removeLast().first() : offsets[block];
+      ranges.add(new ByteRange(first, offsets[block] + storedLength(block)));
     }
     return ranges;
   }

@@ -14,8 +14,8 @@ import io.sealift.model.SnapshotId;
 import io.sealift.model.StopSignal;
 import io.sealift.model.TraceParent;
 import io.sealift.model.digest.Hashes;
+import io.sealift.protocol.message.SnapshotPlan;
 import io.sealift.protocol.message.SourceSnapshot;
-import io.sealift.protocol.message.TaskMessage;
 import io.sealift.runtime.schedule.InterruptibleWaits;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CompletableFuture;
@@ -44,8 +44,9 @@ public final class SourceManifestCache {
   }
 
   /**
-   * Returns the manifest of the task's source.
+   * Returns the manifest of a copy's source.
    *
+   * @param sourceDigest SHA-256 of the manifest's file
    * @param dataKey the data key of the source snapshot
    * @param ticket the ticket for the snapshot's segments
    * @throws FailureException with {@code DIGEST_MISMATCH} if the manifest describes other bytes
@@ -53,25 +54,25 @@ public final class SourceManifestCache {
    *     SourceControlPortClient#fetchManifest} does
    */
   public VerifiedManifest get(
-      TaskMessage.CopySegment task,
+      SnapshotPlan copy,
+      String sourceDigest,
       DataKey dataKey,
       String ticket,
       TraceParent trace,
       StopSignal stop)
       throws FailureException {
-    SourceSnapshot source = task.snapshot().source().orElseThrow();
+    SourceSnapshot source = copy.source().orElseThrow();
     CompletableFuture<VerifiedManifest> future = new CompletableFuture<>();
     @Nullable CompletableFuture<VerifiedManifest> existingFuture =
-        cache.asMap().putIfAbsent(task.sourceDigest(), future);
+        cache.asMap().putIfAbsent(sourceDigest, future);
     @Nullable VerifiedManifest verified =
         existingFuture == null ? null : await(existingFuture, stop);
     try {
       if (verified == null) {
         // No other attempt has fetched it, or that one failed, perhaps as its job was paused.
-        verified =
-            open(source, fetchManifest(source, task.sourceDigest(), ticket, trace, stop), dataKey);
+        verified = open(source, fetchManifest(source, sourceDigest, ticket, trace, stop), dataKey);
       }
-      verified.hashes().require(task.snapshot().digest());
+      verified.hashes().require(copy.digest());
       return verified;
     } finally {
       // After a failed request, the value is null, which removes the future from the cache.

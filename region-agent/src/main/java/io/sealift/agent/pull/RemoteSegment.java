@@ -58,7 +58,12 @@ public final class RemoteSegment implements AutoCloseable {
   public synchronized SegmentHead head(SegmentDownloader downloader) throws FailureException {
     if (decryptor == null) {
       SegmentDecryptor newDecryptor =
-          new SegmentDecryptor(dataKey, sealContext, downloader.segment(), downloader.fetchHead());
+          new SegmentDecryptor(
+              dataKey,
+              sealContext,
+              downloader.segment(),
+              downloader.fetchHead(),
+              downloader.request().receipt().keyMask());
       try {
         diskHashes.require(newDecryptor.head().hashes());
       } catch (FailureException e) {

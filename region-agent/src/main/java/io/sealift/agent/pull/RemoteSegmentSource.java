@@ -7,7 +7,6 @@ import io.sealift.blocks.transfer.LinkSpeedEstimator;
 import io.sealift.blocks.transfer.SegmentSource;
 import io.sealift.model.FailureException;
 import java.nio.ByteBuffer;
-import java.util.Arrays;
 
 /**
  * Supplies a segment's blocks by downloading them from the source region and decrypting them. Each
@@ -38,11 +37,11 @@ final class RemoteSegmentSource implements SegmentSource {
     if (receiveBuffer.capacity() < blocks.geometry().blockSizeBytes()) {
       receiveBuffer = ByteBuffer.allocate(blocks.geometry().blockSizeBytes());
     }
-    long bytes = Arrays.stream(blocks.numbers()).mapToLong(head::storedLength).sum();
+    long bytes = head.storedLength(blocks);
     downloader.rateLimiter().acquireForRequest(bytes);
     downloader.expectRanges(head, blocks.toBitSet());
     long nanos = 0;
-    for (int block : blocks.numbers()) {
+    for (int block : head.inFileOrder(blocks.toBitSet())) {
       ByteBuffer sealed = receiveBuffer.clear().limit(head.storedLength(block));
       VerifiedBlockBuffer.FrameReader frame = target -> segment.open(block, sealed, target);
       downloader.fetchBlock(head, block, sealed, () -> consumer.accept(block, frame));

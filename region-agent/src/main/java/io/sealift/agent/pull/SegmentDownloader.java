@@ -2,7 +2,7 @@ package io.sealift.agent.pull;
 
 import io.sealift.agent.attempt.AttemptContext;
 import io.sealift.agent.attempt.StageTimer;
-import io.sealift.agent.envelope.SegmentEncryptor;
+import io.sealift.agent.envelope.SegmentDecryptor;
 import io.sealift.agent.envelope.SegmentHead;
 import io.sealift.agent.envelope.TamperedBlockException;
 import io.sealift.agent.pull.PartialReads.RemoteFile;
@@ -201,7 +201,7 @@ public final class SegmentDownloader implements AutoCloseable {
   }
 
   private int headLength() {
-    return SegmentEncryptor.headLength(request.geometry(), request.receipt().segment());
+    return SegmentDecryptor.headLength(request.geometry(), request.receipt());
   }
 
   int segment() {
@@ -221,6 +221,7 @@ public final class SegmentDownloader implements AutoCloseable {
   byte[] fetchHead() throws FailureException {
     boolean isOneRequest =
         needsAllBlocks
+            && request.receipt().overlay().isEmpty()
             && !rateLimiter.regionLimiter().isLimited()
             && !link().connections().hasHighLatency();
 

@@ -30,7 +30,7 @@ import java.util.regex.Pattern;
  */
 public final class TransferSetupHandler {
   static final Pattern TRANSFER_PATH =
-      Pattern.compile("/v1/(uploads|downloads)/(s-[a-z0-9]{1,32})/(\\d{1,9})");
+      Pattern.compile("/v1/(uploads|links|downloads)/(s-[a-z0-9]{1,32})/(\\d{1,9})");
 
   private static final Pattern SESSION_PATH = Pattern.compile("/v1/(reads)/(s-[a-z0-9]{1,32})");
 
@@ -102,12 +102,12 @@ public final class TransferSetupHandler {
    * Authorizes a transfer by the request's ticket, or by a host's proof that it holds an access
    * key.
    *
-   * @param kind as in the path: {@code uploads}, {@code downloads} or {@code reads}
+   * @param kind as in the path: {@code uploads}, {@code links}, {@code downloads} or {@code reads}
    */
   AuthorizedTransfer authorize(
       HttpServerRequest request, String kind, SnapshotId snapshot, TraceParent trace)
       throws HttpRefusalException {
-    boolean isUpload = kind.equals("uploads");
+    boolean isUpload = kind.equals("uploads") || kind.equals("links");
     Optional<AuthorizedTransfer> hostTransfer =
         isUpload ? Optional.empty() : hosts.authorize(request, snapshot, trace);
     if (hostTransfer.isPresent()) {

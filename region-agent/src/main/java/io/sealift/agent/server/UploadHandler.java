@@ -13,15 +13,18 @@ import io.sealift.agent.kms.KeyAuditContext;
 import io.sealift.agent.server.PendingTransferRegistry.AnnouncedTransfer;
 import io.sealift.agent.snapshot.DeltaBaseProvider;
 import io.sealift.agent.snapshot.EncryptingSegmentWriter;
+import io.sealift.agent.snapshot.EqualSegmentLinker;
+import io.sealift.agent.snapshot.OlderFiles;
+import io.sealift.agent.snapshot.StoredSegment;
 import io.sealift.agent.snapshot.UnfinishedSnapshot;
 import io.sealift.agent.snapshot.UnfinishedSnapshots;
 import io.sealift.agent.store.StoreException;
 import io.sealift.agent.store.WritableSegmentFile;
 import io.sealift.agent.task.AttemptRunner;
 import io.sealift.agent.transfer.HttpRefusalException;
-import io.sealift.blocks.disk.BlockCheckCache;
 import io.sealift.blocks.disk.BlockHashes;
 import io.sealift.blocks.disk.BlockSet;
+import io.sealift.blocks.disk.DiskHashes;
 import io.sealift.blocks.disk.VerifiedBlockBuffer;
 import io.sealift.blocks.patch.DeltaBase;
 import io.sealift.blocks.patch.FingerprintHelpers;
@@ -32,6 +35,7 @@ import io.sealift.blocks.patch.ReuseGranularity;
 import io.sealift.blocks.transfer.ChannelSegmentSource;
 import io.sealift.blocks.transfer.LinkSpeedEstimator;
 import io.sealift.blocks.transfer.SealedChannel;
+import io.sealift.blocks.transfer.SegmentOffer;
 import io.sealift.blocks.transfer.SegmentReceiver;
 import io.sealift.model.AccountId;
 import io.sealift.model.AttemptId;
@@ -46,13 +50,16 @@ import io.sealift.model.digest.Hashes;
 import io.sealift.protocol.message.ReportMessage.SegmentSealed;
 import io.sealift.protocol.message.SegmentFileName;
 import io.sealift.protocol.message.SegmentReceipt;
+import io.sealift.protocol.message.SegmentToCommit;
 import io.sealift.protocol.message.TaskHeader;
 import io.sealift.protocol.message.TransferMode;
 import io.sealift.protocol.ticket.TransferTicket;
 import io.sealift.runtime.schedule.Time;
 import java.nio.charset.StandardCharsets;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -165,7 +172,9 @@ public final class UploadHandler {
           unfinishedSnapshots.store().files(ticket.snapshotId(), segment);
       Optional<SegmentReceipt> existingReceipt = findMatchingFile(upload, target, earlierFiles);
       SegmentReceipt receipt =
-          existingReceipt.isPresent() ? existingReceipt.get() : seal(upload, target, earlierFiles);
+          existingReceipt.isPresent()
+              ? existingReceipt.get()
+              : linkOrSeal(upload, target, earlierFiles);
       context.publish(
           new SegmentSealed(
               context.head(),
@@ -184,6 +193,38 @@ public final class UploadHandler {
     }
   }
 
+  /** Links the segments that equal the older version's, and tells the client which they are. */
+  void link(AttemptContext context, AnnouncedTransfer transfer, SealedChannel channel)
+      throws HttpRefusalException, FailureException, ReportFailedException {
+    TransferTicket.Upload ticket = (TransferTicket.Upload) transfer.ticket();
+    runningAttempts.register(context, Optional.empty(), () -> {});
+    try (UnfinishedSnapshot target = open(ticket, 0, transfer.trace())) {
+      requireUnfinished(ticket);
+      SegmentOffer offer = new SegmentOffer(channel);
+      DiskHashes hashes = offer.receive(ticket.geometry());
+      try (OlderFiles older = olderFiles(transfer, ticket, target, channel)) {
+        offer.answer(new EqualSegmentLinker(context, metrics).link(older, hashes));
+      }
+    } finally {
+      runningAttempts.unregister(context);
+      dependencies.directives().attemptEnded(ticket.head().jobId());
+    }
+  }
+
+  private OlderFiles olderFiles(
+      AnnouncedTransfer transfer,
+      TransferTicket.Upload ticket,
+      UnfinishedSnapshot target,
+      SealedChannel channel)
+      throws FailureException {
+    return OlderFiles.open(
+        bases.on(KeyAuditContext.of(ticket).in(transfer.trace())).snapshots(),
+        transfer.mode() == TransferMode.FULL ? Optional.empty() : ticket.base(),
+        ticket.sharing(),
+        target,
+        channel.keepAliveSignal());
+  }
+
   /** A running upload, after the client has sent the hashes of its blocks. */
   private record Upload(
       AttemptContext context,
@@ -193,8 +234,21 @@ public final class UploadHandler {
       ChannelSegmentSource source,
       AtomicLong receivedBytes) {}
 
-  private SegmentReceipt seal(
+  private SegmentReceipt linkOrSeal(
       Upload upload, UnfinishedSnapshot target, List<SegmentFileName> unreadableFiles)
+      throws HttpRefusalException, FailureException {
+    try (OlderFiles older =
+        olderFiles(upload.transfer(), upload.ticket(), target, upload.channel())) {
+      Optional<SegmentReceipt> linked = older.linkIfEqual(upload.source().hashes());
+      return linked.isPresent() ? linked.get() : seal(upload, target, older, unreadableFiles);
+    }
+  }
+
+  private SegmentReceipt seal(
+      Upload upload,
+      UnfinishedSnapshot target,
+      OlderFiles older,
+      List<SegmentFileName> unreadableFiles)
       throws HttpRefusalException, FailureException {
     BlockHashes hashes = upload.source().hashes();
     BlockSet blocks = hashes.blocks();
@@ -205,6 +259,7 @@ public final class UploadHandler {
         EncryptingSegmentWriter writer =
             target.writer(
                 hashes,
+                older.linkBase(hashes),
                 upload.ticket().compressed(),
                 file,
                 StageTimer.unreported(dependencies.runtime()),
@@ -215,7 +270,9 @@ public final class UploadHandler {
       upload.transfer().stop().check();
       // Check again: during a slow upload, the snapshot or this segment may have been finished.
       requireUnfinished(upload.ticket());
-      if (!unreadableFiles.containsAll(
+      Set<SegmentFileName> expectedFiles = new HashSet<>(unreadableFiles);
+      receipt.baseFile().ifPresent(base -> expectedFiles.add(base.name()));
+      if (!expectedFiles.containsAll(
           unfinishedSnapshots.store().files(upload.ticket().snapshotId(), blocks.segment()))) {
         throw new HttpRefusalException(
             409, "another upload of the segment was faster; send it again");
@@ -243,13 +300,15 @@ public final class UploadHandler {
       throws FailureException {
     for (SegmentFileName name : earlierFiles) {
       SegmentHead head;
-      try {
-        head = target.head(name);
+      try (StoredSegment stored =
+          target.open(new SegmentToCommit(name.segment(), name.attempt(), Optional.empty()))) {
+        head = stored.head();
       } catch (StoreException e) {
         if (e.code() != FailureCode.SOURCE_CORRUPT) {
           throw e;
         }
-        // The file is damaged, or a restore has lost its data key. The commit will delete it.
+        // The file is linked, or damaged, or a restore has lost its data key. The commit deletes it
+        // unless the segment needs it.
         continue;
       }
       if (!head.hashes().isSameAs(upload.source().hashes())) {
@@ -278,15 +337,9 @@ public final class UploadHandler {
       SegmentReceiver receiver =
           new SegmentReceiver(
               dependencies.runtime(), source.hashes(), progress.counting(writer), buffer, progress);
+      receiver.skip(writer.baseBlocks());
       target.resume(upload.context().attempt(), writer, receiver);
-      if (deltaBase.isPresent()) {
-        try (BlockCheckCache checks =
-            unfinishedSnapshots
-                .caches()
-                .checks(bases.on(auditContext), base, target, source.hashes().blocks().segment())) {
-          receiver.reuseLocalBlocks(deltaBase, checks);
-        }
-      }
+      receiver.reuseLocalBlocks(deltaBase);
       // In a rebuilt disk, most blocks differ although the site has almost all of their data. A
       // patch is then far smaller than the blocks, however fast the link is.
       boolean looksRebuilt =

@@ -1,6 +1,7 @@
 package io.sealift.agent.server;
 
 import io.sealift.agent.attempt.AttemptContext;
+import io.sealift.agent.snapshot.EncryptingSegmentWriter;
 import io.sealift.blocks.disk.SegmentWriter;
 import io.sealift.blocks.patch.PatchBufferPool;
 import io.sealift.blocks.patch.PatchBuffers;
@@ -45,8 +46,9 @@ final class UploadProgressReporter implements StopSignal {
     return context.isAbandoned();
   }
 
-  /** Wraps the writer so that each written block is reported as progress. */
-  SegmentWriter counting(SegmentWriter writer) {
+  /** Wraps the writer so that each written block is reported as progress, after the shared ones. */
+  SegmentWriter counting(EncryptingSegmentWriter writer) {
+    writtenBytes = writer.baseBlocks().bytes();
     return block -> {
       writer.write(block);
       writtenBytes += block.length();

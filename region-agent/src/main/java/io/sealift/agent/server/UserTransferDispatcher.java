@@ -145,7 +145,9 @@ public final class UserTransferDispatcher implements AutoCloseable {
         transfer.ticket(),
         responseWriter,
         () -> {
-          if (attempt.isPresent()) {
+          if (attempt.isPresent() && request.path().startsWith("/v1/links/")) {
+            uploads.link(attempt.get(), transfer, channel);
+          } else if (attempt.isPresent()) {
             uploads.handle(attempt.get(), transfer, segment, channel);
           } else {
             downloads.handle(transfer, segment, channel);

@@ -23,10 +23,10 @@ import io.sealift.model.digest.Hashes;
 import io.sealift.net.http.ByteRange;
 import io.sealift.protocol.message.SegmentFileName;
 import io.sealift.protocol.message.SegmentReceipt;
+import io.sealift.protocol.message.SegmentToCommit;
 import io.sealift.protocol.message.SnapshotVerificationRange;
 import io.sealift.protocol.message.WrappedKey;
 import io.sealift.runtime.schedule.Time;
-import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
@@ -91,7 +91,7 @@ public final class CommittedSnapshots implements ReferencedFiles {
    * Opens a committed segment's file, to send this range of it. Does not verify the manifest,
    * because the agent that pulls the segment checks its bytes.
    */
-  public Optional<StoredFile> find(SnapshotId snapshot, int segment, ByteRange range)
+  public Optional<SegmentPart> find(SnapshotId snapshot, int segment, ByteRange range)
       throws StoreException, KmsException {
     try {
       Manifest manifest = unverifiedManifest(snapshot);
@@ -101,10 +101,17 @@ public final class CommittedSnapshots implements ReferencedFiles {
       if (receipt.isEmpty()) {
         return Optional.empty();
       }
+      SegmentReceipt.File first = receipt.get().file();
+      Optional<SegmentReceipt.File> base =
+          receipt.get().baseFile().filter(_ -> range.first() >= first.bytes());
+      SegmentReceipt.File file = base.orElse(first);
+      long start = base.isPresent() ? first.bytes() : 0;
       // Do not pass an out-of-bounds range to the store, which would report the file as damaged.
-      boolean fits = range.end() <= receipt.get().storedBytes();
-      return Optional.of(
-          openFile(snapshot, receipt.get(), fits ? Optional.of(range) : Optional.empty()));
+      Optional<ByteRange> firstRange =
+          range.end() - start <= file.bytes()
+              ? Optional.of(new ByteRange(range.first() - start, range.end() - start))
+              : Optional.empty();
+      return Optional.of(new SegmentPart(openFile(snapshot, file, firstRange), start));
     } catch (StoreException e) {
       if (e.code() != FailureCode.SOURCE_GONE) {
         throw e;
@@ -119,31 +126,25 @@ public final class CommittedSnapshots implements ReferencedFiles {
   }
 
   /**
-   * Opens the segment file that {@code receipt} identifies in a committed snapshot.
+   * Opens a segment file of a committed snapshot.
    *
    * @throws StoreException with {@code SOURCE_GONE} if the snapshot was deleted, or {@code
    *     SOURCE_CORRUPT} if only the file is missing, unreadable or of another length
    */
-  public StoredFile openFile(SnapshotId snapshot, SegmentReceipt receipt) throws StoreException {
-    return openFile(snapshot, receipt, Optional.empty());
+  public StoredFile openFile(SnapshotId snapshot, SegmentReceipt.File file) throws StoreException {
+    return openFile(snapshot, file, Optional.empty());
   }
 
   private StoredFile openFile(
-      SnapshotId snapshot, SegmentReceipt receipt, Optional<ByteRange> firstRange)
+      SnapshotId snapshot, SegmentReceipt.File file, Optional<ByteRange> firstRange)
       throws StoreException {
     try {
-      StoredFile file =
+      return StoredSegment.requireLength(
           firstRange.isPresent()
-              ? store.openPart(snapshot, fileOf(receipt), receipt.storedBytes(), firstRange.get())
-              : store.open(snapshot, fileOf(receipt));
-      if (file.lengthBytes() == receipt.storedBytes()) {
-        return file;
-      }
-      file.close();
-      throw new StoreException(
-          FailureCode.SOURCE_CORRUPT,
-          "segment %d of snapshot %s has %d bytes and should have %d"
-              .formatted(receipt.segment(), snapshot, file.lengthBytes(), receipt.storedBytes()));
+              ? store.openPart(snapshot, file.name(), file.bytes(), firstRange.get())
+              : store.open(snapshot, file.name()),
+          file,
+          snapshot);
     } catch (StoreException e) {
       // Another agent may have deleted the snapshot, and even have created it again.
       forget(snapshot);
@@ -159,13 +160,18 @@ public final class CommittedSnapshots implements ReferencedFiles {
    * Opens a segment that the snapshot's manifest names. Fails with {@code SOURCE_CORRUPT} if the
    * file is damaged, or is not the one that the manifest names.
    */
-  private static StoredSegment openSegment(
-      UnlockedSnapshot unlocked, SegmentReceipt receipt, StoredFile file) throws StoreException {
+  private StoredSegment openSegment(UnlockedSnapshot unlocked, SegmentReceipt receipt)
+      throws StoreException {
     Manifest manifest = unlocked.manifest();
     SnapshotId snapshot = manifest.snapshotId();
     StoredSegment segment =
         StoredSegment.open(
-            file, unlocked.dataKey(), manifest.context(), snapshot, receipt.segment());
+            openFile(snapshot, receipt.file()),
+            base -> openFile(snapshot, base),
+            unlocked.dataKey(),
+            manifest.context(),
+            snapshot,
+            SegmentToCommit.of(receipt));
     try {
       segment.requireMatches(receipt, unlocked.hashes());
       return segment;
@@ -221,9 +227,7 @@ public final class CommittedSnapshots implements ReferencedFiles {
             Optional<SegmentReceipt> receipt = manifest.segment(number);
             return receipt.isEmpty()
                 ? Optional.empty()
-                : Optional.of(
-                    openSegment(
-                        snapshot, receipt.get(), openFile(manifest.snapshotId(), receipt.get())));
+                : Optional.of(openSegment(snapshot, receipt.get()));
           }
 
           @Override
@@ -275,11 +279,7 @@ public final class CommittedSnapshots implements ReferencedFiles {
   @Override
   public Set<SegmentFileName> listedIn(byte[] manifest) throws StoreException {
     try {
-      Set<SegmentFileName> files = new HashSet<>();
-      for (SegmentReceipt receipt : ManifestCodec.parse(manifest).claims().segments()) {
-        files.add(fileOf(receipt));
-      }
-      return files;
+      return ManifestCodec.parse(manifest).claims().files();
     } catch (EnvelopeException e) {
       // Never delete files because of a manifest that cannot be read.
       throw new StoreException(
@@ -364,10 +364,6 @@ public final class CommittedSnapshots implements ReferencedFiles {
     } catch (StoreException e) {
       return Optional.empty();
     }
-  }
-
-  public static SegmentFileName fileOf(SegmentReceipt receipt) {
-    return new SegmentFileName(receipt.segment(), receipt.attempt());
   }
 
   private Manifest unverifiedManifest(SnapshotId snapshot) throws StoreException, KmsException {

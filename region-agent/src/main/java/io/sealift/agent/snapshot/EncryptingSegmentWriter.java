@@ -38,7 +38,10 @@ public final class EncryptingSegmentWriter implements SegmentWriter, AutoCloseab
 
   private final BlockHashes hashes;
   private final AtomicLong receivedBytes;
+
+  /** The blocks of this file. */
   private final int[] blockNumbers;
+
   private final SegmentEncryptor encryptor;
   private final WritableSegmentFile file;
   private final StageTimer timer;
@@ -67,13 +70,13 @@ public final class EncryptingSegmentWriter implements SegmentWriter, AutoCloseab
     this.receivedBytes = receivedBytes;
     BlockSet blocks = hashes.blocks();
     this.hashes = hashes;
-    this.blockNumbers = blocks.numbers();
+    this.blockNumbers = encryptor.ownBlocks().numbers();
     this.compresses = compresses;
     this.encryptor = encryptor;
     this.file = file;
     this.timer = timer;
     this.flushedAtNanos = timer.time().nanoTime();
-    this.headLength = SegmentEncryptor.headLength(blocks.geometry(), blocks.segment());
+    this.headLength = encryptor.headLength();
     this.ciphertext = new byte[blocks.geometry().blockSizeBytes()];
     this.frameLengths = new int[blockNumbers.length];
     this.placedEnd = headLength;
@@ -82,6 +85,11 @@ public final class EncryptingSegmentWriter implements SegmentWriter, AutoCloseab
   /** Returns the numbers and hashes of the blocks that this writer expects. */
   public BlockHashes hashes() {
     return hashes;
+  }
+
+  /** Returns the blocks that the segment has in its base file. They must not be written. */
+  public BlockSet baseBlocks() {
+    return hashes.blocks().without(encryptor.ownBlocks().toBitSet());
   }
 
   @Override
@@ -163,15 +171,17 @@ public final class EncryptingSegmentWriter implements SegmentWriter, AutoCloseab
   }
 
   private long stagingOffset(int index) {
-    return stagingOffset(headLength, index, ciphertext.length);
+    return stagingOffset(headLength, hashes.blocks(), blockNumbers[index]);
   }
 
   /**
-   * Returns the temporary file offset of a frame that has arrived out of order. {@code index} is
-   * the block's index among the segment's non-zero blocks.
+   * Returns the temporary file offset of a frame that has arrived out of order. It counts all of
+   * the segment's non-zero blocks, because the next attempt does not know which ones a base file
+   * had.
    */
-  static long stagingOffset(int headLength, int index, int blockBytes) {
-    return headLength + (long) index * blockBytes;
+  static long stagingOffset(int headLength, BlockSet blocks, int block) {
+    return headLength
+        + (long) blocks.toBitSet().get(0, block).cardinality() * blocks.geometry().blockSizeBytes();
   }
 
   /**
@@ -182,7 +192,7 @@ public final class EncryptingSegmentWriter implements SegmentWriter, AutoCloseab
   public SegmentReceipt finish(AttemptId attempt) throws StoreException {
     SegmentEncryptor.HeadAndPadding headAndPadding = encryptor.finish(attempt);
     file.write(ByteBuffer.wrap(headAndPadding.padding()), placedEnd);
-    file.truncate(headAndPadding.receipt().storedBytes());
+    file.truncate(headAndPadding.receipt().file().bytes());
     file.write(ByteBuffer.wrap(headAndPadding.head()), 0);
     timer.lap(StageTimer.Stage.WRITE);
     return headAndPadding.receipt();

@@ -3,6 +3,7 @@ package io.sealift.agent.snapshot;
 import io.sealift.agent.envelope.DataKey;
 import io.sealift.agent.envelope.PartialSegmentHead;
 import io.sealift.agent.envelope.SealContext;
+import io.sealift.agent.envelope.SegmentDecryptor;
 import io.sealift.agent.envelope.SegmentEncryptor;
 import io.sealift.agent.store.WritableSegmentFile;
 import io.sealift.blocks.disk.BlockHashes;
@@ -37,7 +38,9 @@ final class ResumableBlocks implements LocalBlockSource, AutoCloseable {
       throws IOException {
     this.file = file;
     this.blocks = blocks;
-    this.headLength = SegmentEncryptor.headLength(blocks.geometry(), blocks.segment());
+    byte[] start = new byte[SegmentEncryptor.headLength(blocks.geometry(), blocks.segment())];
+    WritableSegmentFile.readFully(file, ByteBuffer.wrap(start), 0);
+    this.headLength = SegmentDecryptor.headLength(blocks.geometry(), blocks.segment(), start);
     byte[] headBytes = new byte[headLength];
     WritableSegmentFile.readFully(file, ByteBuffer.wrap(headBytes), 0);
     this.head = new PartialSegmentHead(dataKey, context, blocks.segment(), headBytes);
@@ -75,9 +78,7 @@ final class ResumableBlocks implements LocalBlockSource, AutoCloseable {
     boolean isRead =
         open(block, finalOffset, target)
             || open(
-                block,
-                EncryptingSegmentWriter.stagingOffset(headLength, index, sealed.length),
-                target);
+                block, EncryptingSegmentWriter.stagingOffset(headLength, blocks, block), target);
     return isRead ? head.frameLength(block) : 0;
   }
 

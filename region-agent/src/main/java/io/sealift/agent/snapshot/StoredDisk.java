@@ -146,6 +146,24 @@ public final class StoredDisk implements Disk {
     }
   }
 
+  /**
+   * Returns a segment that holds data, with all its files open. It stays usable until another
+   * segment is read.
+   *
+   * @throws StoreException with {@code SOURCE_GONE} or {@code SOURCE_CORRUPT}
+   */
+  public Optional<StoredSegment> segment(int number) throws StoreException {
+    try {
+      Optional<StoredSegment> segment = openSegment(number);
+      if (segment.isPresent()) {
+        segment.get().requireBase();
+      }
+      return segment;
+    } catch (StoreException e) {
+      throw reportFailure(number, e);
+    }
+  }
+
   private StoreException reportFailure(int segment, StoreException cause) {
     if (segment != lastFailedSegment) {
       lastFailedSegment = segment;

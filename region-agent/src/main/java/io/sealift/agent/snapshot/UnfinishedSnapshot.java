@@ -1,11 +1,11 @@
 package io.sealift.agent.snapshot;
 
 import io.sealift.agent.attempt.StageTimer;
+import io.sealift.agent.envelope.BaseFrames;
 import io.sealift.agent.envelope.DataKey;
 import io.sealift.agent.envelope.Salts;
 import io.sealift.agent.envelope.SealContext;
 import io.sealift.agent.envelope.SegmentEncryptor;
-import io.sealift.agent.envelope.SegmentHead;
 import io.sealift.agent.store.SegmentStore;
 import io.sealift.agent.store.StoreException;
 import io.sealift.agent.store.TransferCache;
@@ -19,6 +19,7 @@ import io.sealift.model.SnapshotGeometry;
 import io.sealift.model.SnapshotId;
 import io.sealift.model.StopSignal;
 import io.sealift.protocol.message.SegmentFileName;
+import io.sealift.protocol.message.SegmentToCommit;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
@@ -41,6 +42,10 @@ public final class UnfinishedSnapshot implements AutoCloseable {
     this.id = id;
     this.context = context;
     this.dataKey = dataKey;
+  }
+
+  SegmentStore store() {
+    return store;
   }
 
   SnapshotId id() {
@@ -66,8 +71,7 @@ public final class UnfinishedSnapshot implements AutoCloseable {
     SnapshotGeometry geometry = context.geometry();
     WritableSegmentFile file = store.create(id, segment, attempt);
     try {
-      file.reserve(
-          SegmentEncryptor.headLength(geometry, segment) + geometry.segmentLength(segment), stop);
+      file.reserve(SegmentEncryptor.maxFileLength(geometry, segment), stop);
       return file;
     } catch (FailureException e) {
       file.close();
@@ -78,21 +82,20 @@ public final class UnfinishedSnapshot implements AutoCloseable {
   /**
    * Returns a writer that encrypts the blocks listed in {@code hashes} into the file.
    *
+   * @param base the blocks that the file leaves out. This method closes it
    * @param receivedBytes a counter to which the caller adds the bytes received over the network
    */
   public EncryptingSegmentWriter writer(
       BlockHashes hashes,
+      Optional<BaseFrames> base,
       boolean compresses,
       WritableSegmentFile file,
       StageTimer timer,
       AtomicLong receivedBytes) {
-    return new EncryptingSegmentWriter(
-        hashes,
-        compresses,
-        new SegmentEncryptor(dataKey, context, hashes, Salts.generate()),
-        file,
-        timer,
-        receivedBytes);
+    SegmentEncryptor encryptor =
+        new SegmentEncryptor(dataKey, context, hashes, Salts.generate(), base);
+    base.ifPresent(BaseFrames::close);
+    return new EncryptingSegmentWriter(hashes, compresses, encryptor, file, timer, receivedBytes);
   }
 
   /** Whether an earlier attempt at the segment may have left blocks. */
@@ -137,14 +140,25 @@ public final class UnfinishedSnapshot implements AutoCloseable {
   }
 
   /**
-   * Reads and authenticates the block table of a completely written segment file.
+   * Opens a segment whose files are complete, and authenticates its head.
    *
-   * @throws StoreException with {@code SOURCE_CORRUPT} if the file is missing or was altered
+   * @throws StoreException with {@code SOURCE_CORRUPT} if a file is missing or the head was altered
    */
-  public SegmentHead head(SegmentFileName name) throws StoreException {
-    try (StoredSegment segment =
-        StoredSegment.open(store.open(id, name), dataKey, context, id, name.segment())) {
-      return segment.head();
+  public StoredSegment open(SegmentToCommit segment) throws StoreException {
+    StoredSegment stored =
+        StoredSegment.open(
+            store.open(id, segment.file()),
+            base -> StoredSegment.requireLength(store.open(id, base.name()), base, id),
+            dataKey,
+            context,
+            id,
+            segment);
+    try {
+      stored.requireBase();
+      return stored;
+    } catch (StoreException e) {
+      stored.close();
+      throw e;
     }
   }
 

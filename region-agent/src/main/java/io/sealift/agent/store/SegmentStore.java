@@ -2,7 +2,9 @@ package io.sealift.agent.store;
 
 import io.sealift.model.AttemptId;
 import io.sealift.model.FailureCode;
+import io.sealift.model.FailureException;
 import io.sealift.model.SnapshotId;
+import io.sealift.model.StopSignal;
 import io.sealift.model.WriteFailureCause;
 import io.sealift.net.http.ByteRange;
 import io.sealift.protocol.message.SegmentFileName;
@@ -23,6 +25,7 @@ import java.util.function.ObjIntConsumer;
  *       one.
  *   <li>A file is visible only after it is complete and durable. It never changes afterwards.
  *   <li>The first manifest of a snapshot stays.
+ *   <li>A linked file stays when the snapshot that it came from is deleted.
  * </ul>
  *
  * Any method that throws {@link StoreException} may use {@code STORE_UNAVAILABLE} for an outage,
@@ -153,6 +156,36 @@ public interface SegmentStore {
    */
   WritableSegmentFile create(SnapshotId snapshot, int segment, AttemptId attempt)
       throws StoreException;
+
+  /**
+   * Adds a file of one snapshot to a prepared snapshot, under the same name. It is a hard link
+   * where the store has them, and otherwise a copy. Does nothing if the target has the file. Call
+   * {@link #syncLinks} before you report it.
+   *
+   * @param stop is checked during a copy
+   * @return false if the file is gone
+   * @throws FailureException as {@link WritableSegmentFile#complete} does, or with {@code
+   *     SOURCE_CORRUPT} if the file cannot be read
+   */
+  boolean link(SnapshotId from, SnapshotId to, SegmentFileName file, StopSignal stop)
+      throws FailureException;
+
+  /**
+   * Makes the snapshot's linked files durable.
+   *
+   * @throws StoreException with {@code STORE_FAILED} if the snapshot was deleted
+   */
+  default void syncLinks(SnapshotId snapshot) throws StoreException {}
+
+  /** Whether a linked file takes no space of its own. */
+  default boolean hasHardLinks() {
+    return false;
+  }
+
+  /** Whether both snapshots have this file in the same place of the disk. False if unknown. */
+  default boolean isSameFile(SnapshotId one, SnapshotId other, SegmentFileName file) {
+    return false;
+  }
 
   /**
    * Opens a segment file.

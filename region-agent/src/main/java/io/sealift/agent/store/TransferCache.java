@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
  * <pre>
  * spare/part.&lt;snapshotId&gt;.&lt;segment&gt;.&lt;attemptId&gt;
  * spare/patch.&lt;snapshotId&gt;.&lt;segment&gt;.&lt;older version&gt;
- * spare/checks.&lt;snapshotId&gt;
+ *
  * spare/pages.&lt;snapshotId&gt;
  * </pre>
  */
@@ -61,7 +61,7 @@ public final class TransferCache {
 
   private static final String PART_PREFIX = "part.";
   private static final String PATCH_PREFIX = "patch.";
-  private static final String CHECKS_PREFIX = "checks.";
+
   private static final String PAGES_PREFIX = "pages.";
   private static final String DRAFT_PREFIX = "draft.";
 
@@ -86,7 +86,7 @@ public final class TransferCache {
     boolean canExpire() {
       return name().startsWith(PATCH_PREFIX)
           ? snapshots().count() == 1
-          : !name().startsWith(CHECKS_PREFIX) && !name().startsWith(PAGES_PREFIX);
+          : !name().startsWith(PAGES_PREFIX);
     }
   }
 
@@ -168,11 +168,6 @@ public final class TransferCache {
     return directory.resolve(PATCH_PREFIX + snapshot + "." + segment + "." + baseName);
   }
 
-  /** Returns the path of the file with the MACs of a snapshot's checked frames. */
-  public Path checksPath(SnapshotId snapshot) {
-    return directory.resolve(CHECKS_PREFIX + snapshot);
-  }
-
   /** Returns the path of the file with a snapshot's page fingerprints. */
   public Path pagesPath(SnapshotId snapshot) {
     return directory.resolve(PAGES_PREFIX + snapshot);
@@ -222,7 +217,7 @@ public final class TransferCache {
   public void requireRoom() throws IOException {
     if (freeBytes() < WRITER_HEADROOM_BYTES) {
       // Evict partial segments last, or a copy on a small disk would lose its progress.
-      for (String prefix : List.of(PAGES_PREFIX, PATCH_PREFIX, CHECKS_PREFIX)) {
+      for (String prefix : List.of(PAGES_PREFIX, PATCH_PREFIX)) {
         deleteOldest(entries(prefix), WRITER_HEADROOM_BYTES - freeBytes());
       }
       if (disk.allFreeBytes() + borrowedBytes.get() <= disk.reserveBytes()) {

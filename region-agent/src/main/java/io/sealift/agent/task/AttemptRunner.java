@@ -111,7 +111,9 @@ public record AttemptRunner(
   }
 
   private static StopPolicy policyOf(TaskMessage task) {
-    if (task instanceof TaskMessage.PrepareTarget || task instanceof TaskMessage.CopySegment) {
+    if (task instanceof TaskMessage.PrepareTarget
+        || task instanceof TaskMessage.LinkSegments
+        || task instanceof TaskMessage.CopySegment) {
       return StopPolicy.CANCEL_OR_PAUSE;
     }
     return task instanceof TaskMessage.CommitTarget

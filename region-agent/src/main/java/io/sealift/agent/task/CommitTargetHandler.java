@@ -7,9 +7,8 @@ import io.sealift.agent.envelope.Manifest;
 import io.sealift.agent.envelope.ManifestCodec;
 import io.sealift.agent.envelope.Salts;
 import io.sealift.agent.envelope.SealedManifestField;
-import io.sealift.agent.envelope.SegmentHead;
 import io.sealift.agent.envelope.UnverifiedManifest;
-import io.sealift.agent.snapshot.CommittedSnapshots;
+import io.sealift.agent.snapshot.StoredSegment;
 import io.sealift.agent.snapshot.UnfinishedSnapshot;
 import io.sealift.agent.snapshot.UnfinishedSnapshots;
 import io.sealift.agent.store.StoreException;
@@ -19,15 +18,13 @@ import io.sealift.model.FailureException;
 import io.sealift.model.SnapshotId;
 import io.sealift.protocol.message.CommittedSnapshot;
 import io.sealift.protocol.message.ReportMessage.TargetCommitted;
-import io.sealift.protocol.message.SegmentFileName;
 import io.sealift.protocol.message.SegmentReceipt;
+import io.sealift.protocol.message.SegmentToCommit;
 import io.sealift.protocol.message.SnapshotToCommit;
 import io.sealift.protocol.message.TaskMessage;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 
 /**
  * Writes the manifests of a target's snapshots, after checking that their files together match the
@@ -59,11 +56,12 @@ public record CommitTargetHandler(UnfinishedSnapshots unfinishedSnapshots)
       DataKey dataKey = target.dataKey();
       List<SegmentReceipt> receipts = new ArrayList<>();
       List<DiskHashes.Segment> segments = new ArrayList<>();
-      for (SegmentFileName name : toCommit.segments()) {
+      for (SegmentToCommit segment : toCommit.segments()) {
         context.check();
-        SegmentHead head = readHead(snapshot, name, target);
-        receipts.add(head.receipt(name.attempt()));
-        segments.add(DiskHashes.Segment.of(head.hashes()));
+        try (StoredSegment stored = open(snapshot, segment, target)) {
+          receipts.add(stored.receipt());
+          segments.add(DiskHashes.Segment.of(stored.head().hashes()));
+        }
       }
       // Check the digest: nothing else verifies an import, or detects an omitted segment.
       DiskHashes hashes = new DiskHashes(toCommit.plan().geometry(), segments);
@@ -81,11 +79,11 @@ public record CommitTargetHandler(UnfinishedSnapshots unfinishedSnapshots)
     }
   }
 
-  private static SegmentHead readHead(
-      SnapshotId snapshot, SegmentFileName name, UnfinishedSnapshot target)
+  private static StoredSegment open(
+      SnapshotId snapshot, SegmentToCommit segment, UnfinishedSnapshot target)
       throws FailureException {
     try {
-      return target.head(name);
+      return target.open(segment);
     } catch (StoreException e) {
       if (e.code().isOutage()) {
         throw e;
@@ -94,7 +92,7 @@ public record CommitTargetHandler(UnfinishedSnapshots unfinishedSnapshots)
       throw new FailureException(
           FailureCode.STORE_FAILED,
           "cannot commit segment %d of snapshot %s: %s"
-              .formatted(name.segment(), snapshot, e.getMessage()),
+              .formatted(segment.segment(), snapshot, e.getMessage()),
           e);
     }
   }
@@ -103,7 +101,7 @@ public record CommitTargetHandler(UnfinishedSnapshots unfinishedSnapshots)
       throws FailureException {
     SnapshotId snapshot = toCommit.plan().snapshotId();
     byte[] effectiveManifest = unfinishedSnapshots.store().commit(snapshot, manifest);
-    Set<SegmentFileName> expectedFiles = new HashSet<>(toCommit.segments());
+
     UnverifiedManifest parsedManifest;
     Manifest committed;
     try {
@@ -119,11 +117,7 @@ public record CommitTargetHandler(UnfinishedSnapshots unfinishedSnapshots)
               .formatted(snapshot),
           e);
     }
-    Set<SegmentFileName> committedFiles = new HashSet<>();
-    for (SegmentReceipt receipt : committed.segments()) {
-      committedFiles.add(CommittedSnapshots.fileOf(receipt));
-    }
-    if (!committedFiles.equals(expectedFiles)
+    if (!committed.segments().stream().map(SegmentToCommit::of).toList().equals(toCommit.segments())
         || !committed.sealId().equals(toCommit.prepared().sealId())) {
       throw new FailureException(
           FailureCode.INTERNAL,
@@ -131,8 +125,8 @@ public record CommitTargetHandler(UnfinishedSnapshots unfinishedSnapshots)
     }
     // Delete nothing if a newer release wrote the manifest: its unknown fields may name files.
     if (Arrays.equals(effectiveManifest, manifest) || !parsedManifest.hasUnknownFields()) {
-      unfinishedSnapshots.store().retain(snapshot, expectedFiles);
+      unfinishedSnapshots.store().retain(snapshot, committed.files());
     }
-    return committed.committedAs(effectiveManifest);
+    return committed.committedAs(effectiveManifest, unfinishedSnapshots.store().hasHardLinks());
   }
 }

@@ -19,12 +19,12 @@ import io.sealift.agent.pull.SourceRegionClients;
 import io.sealift.agent.pull.WholeBlockFetcher;
 import io.sealift.agent.snapshot.DeltaBaseProvider;
 import io.sealift.agent.snapshot.EncryptingSegmentWriter;
+import io.sealift.agent.snapshot.OlderFiles;
 import io.sealift.agent.snapshot.PatchKind;
 import io.sealift.agent.snapshot.UnfinishedSnapshot;
 import io.sealift.agent.snapshot.UnfinishedSnapshots;
 import io.sealift.agent.store.TransferCache;
 import io.sealift.agent.store.WritableSegmentFile;
-import io.sealift.blocks.disk.BlockCheckCache;
 import io.sealift.blocks.disk.BlockHashes;
 import io.sealift.blocks.disk.DiskHashes;
 import io.sealift.blocks.disk.SegmentWriter;
@@ -93,7 +93,15 @@ public record CopySegmentHandler(
         sources.sourceKeys().get(source, grantTicket, context.trace(), context)) {
       timer.lap(StageTimer.Stage.KEY_SERVICE);
       SourceManifestCache.VerifiedManifest verifiedManifest =
-          sources.manifests().get(task, sourceKey, pullTicket, context.trace(), context);
+          sources
+              .manifests()
+              .get(
+                  task.snapshot(),
+                  task.sourceDigest(),
+                  sourceKey,
+                  pullTicket,
+                  context.trace(),
+                  context);
       timer.lap(StageTimer.Stage.SOURCE);
       SegmentDownloader.SegmentRequest request =
           new SegmentDownloader.SegmentRequest(
@@ -131,7 +139,9 @@ public record CopySegmentHandler(
       SegmentReceipt receipt =
           receiveInSlot(new CopyAttempt(context, task, source, target, file, timer), downloader);
       context.check();
-      file.complete();
+      if (receipt.keyMask().isEmpty()) {
+        file.complete();
+      }
       // Delete the cached partial files only after the result is reported. If the report is lost,
       // the next attempt reuses their blocks.
       context.afterReport(() ->
@@ -207,14 +217,28 @@ public record CopySegmentHandler(
                 source.dataKey(), sealContext, source.hashes(), lease, attempt.timer());
         PatchDownload patch =
             new PatchDownload(sources.control(), context, downloader, segment, base);
-        HubPatchCacheWriter hubCache = new HubPatchCacheWriter(hubCacheWriterFactory(attempt))) {
-      Optional<BlockHashes> hashes =
+        HubPatchCacheWriter hubCache = new HubPatchCacheWriter(hubCacheWriterFactory(attempt));
+        OlderFiles older =
+            OlderFiles.open(
+                bases.snapshots(),
+                attempt.task().base(),
+                attempt.task().sharing(),
+                attempt.target(),
+                context)) {
+      Optional<BlockHashes> knownHashes =
           baseHashes.isEmpty() && downloader.prefersPatch() ? patch.hashes() : baseHashes;
+      BlockHashes hashes =
+          knownHashes.isPresent() ? knownHashes.get() : segment.head(downloader).hashes();
+      Optional<SegmentReceipt> linked = older.linkIfEqual(hashes);
+      if (linked.isPresent()) {
+        return linked.get();
+      }
       try (EncryptingSegmentWriter writer =
           attempt
               .target()
               .writer(
-                  hashes.isPresent() ? hashes.get() : segment.head(downloader).hashes(),
+                  hashes,
+                  older.linkBase(hashes),
                   plan.compressed(),
                   attempt.file(),
                   attempt.timer(),
@@ -226,8 +250,9 @@ public record CopySegmentHandler(
                 withProgress(writer, context),
                 lease.block(),
                 context);
+        receiver.skip(writer.baseBlocks());
         attempt.target().resume(context.attempt(), writer, receiver);
-        reuseBaseBlocks(attempt, deltaBase, receiver);
+        receiver.reuseLocalBlocks(deltaBase);
         WholeBlockFetcher wholeBlockFetcher = new WholeBlockFetcher(downloader, segment, receiver);
         if (base.isPresent() && wholeBlockFetcher.prefersPatch()) {
           patch.apply(receiver, pool, hubCache);
@@ -236,20 +261,6 @@ public record CopySegmentHandler(
         wholeBlockFetcher.fetchAll(context);
         return writer.finish(context.attempt());
       }
-    }
-  }
-
-  /** Writes the blocks that are equal in the older version. A repair hashes all of them. */
-  private void reuseBaseBlocks(CopyAttempt attempt, DeltaBase base, SegmentReceiver receiver)
-      throws FailureException {
-    TaskMessage.CopySegment task = attempt.task();
-    try (BlockCheckCache checks =
-        task.isRepair().orElse(false) || !base.isPresent()
-            ? BlockCheckCache.NONE
-            : unfinishedSnapshots
-                .caches()
-                .checks(bases, task.base(), attempt.target(), task.segment())) {
-      receiver.reuseLocalBlocks(base, checks);
     }
   }
 
@@ -285,8 +296,9 @@ public record CopySegmentHandler(
                     table.fileLength()));
   }
 
-  private static SegmentWriter withProgress(SegmentWriter writer, AttemptContext context) {
-    AtomicLong writtenBytes = new AtomicLong();
+  private static SegmentWriter withProgress(
+      EncryptingSegmentWriter writer, AttemptContext context) {
+    AtomicLong writtenBytes = new AtomicLong(writer.baseBlocks().bytes());
     return block -> {
       writer.write(block);
       context.recordProgress(writtenBytes.addAndGet(block.length()));

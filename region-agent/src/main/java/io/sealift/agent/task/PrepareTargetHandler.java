@@ -30,7 +30,6 @@ public record PrepareTargetHandler(
     SourceDataKeyProvider sourceKeys,
     IdSource ids)
     implements TaskHandler<TaskMessage.PrepareTarget> {
-  private static final long MEBIBYTE = 1 << 20;
 
   @Override
   public TargetPrepared run(AttemptContext context, TaskMessage.PrepareTarget task)
@@ -40,7 +39,7 @@ public record PrepareTargetHandler(
       throw new FailureException(
           FailureCode.UNSUPPORTED, "the task does not have a grant ticket for each snapshot");
     }
-    requireSpace(task.spaceBytes());
+    new StoreAdmission(region, store).require(task.spaceBytes());
     List<PreparedSnapshot> prepared = new ArrayList<>();
     for (int i = 0; i < task.snapshots().size(); i++) {
       context.check();
@@ -58,19 +57,6 @@ public record PrepareTargetHandler(
       store.prepare(snapshot.snapshotId());
     }
     return new TargetPrepared(context.head(), context.attempt(), context.agentId(), prepared);
-  }
-
-  private void requireSpace(long requiredBytes) throws FailureException {
-    if (store.space().freeBytes() < requiredBytes) {
-      store.cache().evictFor(requiredBytes);
-    }
-    long freeBytes = store.space().freeBytes();
-    if (freeBytes < requiredBytes) {
-      throw new FailureException(
-          FailureCode.NO_SPACE,
-          "region %s has %d MiB free, the copy needs up to %d MiB; agent.store-reserve does not count as free, so delete versions or lower a rule's --keep"
-              .formatted(region, freeBytes / MEBIBYTE, Math.ceilDiv(requiredBytes, MEBIBYTE)));
-    }
   }
 
   private PreparedSnapshot withNewDataKey(TaskMessage.PrepareTarget task, SnapshotPlan plan)

@@ -101,7 +101,7 @@ public record ReadManifestsHandler(
           new PreparedSnapshot(snapshot, manifest.sealId(), manifest.wrappedKey()),
           referenceTo(key),
           key.owner(),
-          manifest.committedAs(file),
+          manifest.committedAs(file, store.hasHardLinks()),
           manifest
               .openCatalog(unlocked.dataKey())
               .orElseThrow(() ->
@@ -128,7 +128,9 @@ public record ReadManifestsHandler(
     try {
       for (SegmentReceipt receipt : manifest.segments()) {
         context.check();
-        committedSnapshots.openFile(manifest.snapshotId(), receipt).close();
+        for (SegmentReceipt.File file : receipt.files()) {
+          committedSnapshots.openFile(manifest.snapshotId(), file).close();
+        }
       }
       return Optional.empty();
     } catch (StoreException e) {

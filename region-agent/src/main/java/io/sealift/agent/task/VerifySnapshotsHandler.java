@@ -7,6 +7,7 @@ import io.sealift.agent.kms.KmsException;
 import io.sealift.agent.rate.RateLimiter;
 import io.sealift.agent.snapshot.CommittedSnapshots;
 import io.sealift.agent.snapshot.StoredDisk;
+import io.sealift.agent.snapshot.StoredSegment;
 import io.sealift.agent.snapshot.UnlockedSnapshot;
 import io.sealift.agent.store.SegmentStore;
 import io.sealift.agent.store.StoreException;
@@ -22,6 +23,7 @@ import io.sealift.protocol.message.SnapshotVerificationRange;
 import io.sealift.protocol.message.TaskMessage;
 import io.sealift.protocol.message.UntrustedText;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.List;
 
 /**
@@ -36,6 +38,10 @@ public final class VerifySnapshotsHandler {
   private final TaskMessage.VerifySnapshots task;
   private final RateLimiter rateLimiter;
   private final List<SnapshotVerificationProblem> problems = new ArrayList<>();
+
+  /** The segments in which any snapshot has had a problem. Their frames are always read. */
+  private final BitSet suspectSegments = new BitSet();
+
   private long verifiedBlocks;
   private long plainBytes;
 
@@ -81,10 +87,12 @@ public final class VerifySnapshotsHandler {
   private void verifySnapshot(SnapshotVerificationRange range) throws FailureException {
     SnapshotId id = range.snapshotId();
     try (UnlockedSnapshot snapshot = retryOnce(() -> snapshots.open(range));
-        StoredDisk disk = snapshots.disk(snapshot, (segment, cause) -> {})) {
+        StoredDisk disk =
+            snapshots.disk(snapshot, (segment, cause) -> suspectSegments.set(segment));
+        CheckedFrames checked = CheckedFrames.of(store, snapshots, range)) {
       for (SegmentReceipt receipt : snapshot.manifest().segments()) {
         if (range.covers(receipt.segment())) {
-          verifySegment(id, disk, receipt.segment());
+          verifySegment(id, disk, receipt.segment(), checked);
         }
       }
     } catch (StoreException e) {
@@ -97,9 +105,16 @@ public final class VerifySnapshotsHandler {
     }
   }
 
-  private void verifySegment(SnapshotId id, StoredDisk disk, int segment) throws FailureException {
+  private void verifySegment(SnapshotId id, StoredDisk disk, int segment, CheckedFrames checked)
+      throws FailureException {
     try {
-      BlockSet dataBlocks = retryOnce(() -> disk.dataBlocks(segment));
+      StoredSegment stored = retryOnce(() -> disk.segment(segment).orElseThrow());
+      BlockSet dataBlocks =
+          stored
+              .head()
+              .hashes()
+              .blocks()
+              .without(suspectSegments.get(segment) ? new BitSet() : checked.in(stored));
       try (VerifiedBlockBuffer buffer = new VerifiedBlockBuffer(disk.geometry().blockSizeBytes())) {
         for (int block : dataBlocks.numbers()) {
           context.check();

@@ -13,6 +13,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.BitSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.IntStream;
 
 /** The files of a source, for the fuzzer. A source has the data key, so it can seal any table. */
@@ -21,7 +22,7 @@ public final class FuzzedEnvelopes {
       new SnapshotGeometry(2 * 4096 + 100, 4096, 3 * 4096);
   private static final SealContext GOLDEN = new SealContext(new SealId("c-golden"), SHAPE);
   private static final int BLOCKS = SHAPE.blocksIn(0);
-  private static final int HEAD_BYTES = SegmentFormat.headLength(BLOCKS);
+  private static final int HEAD_BYTES = SegmentFormat.headLength(BLOCKS, false);
   private static final DataKey KEY = goldenKey();
 
   private FuzzedEnvelopes() {}
@@ -43,7 +44,7 @@ public final class FuzzedEnvelopes {
   /** Opens a segment's file, and all its blocks. */
   public static SegmentHead segment(byte[] file) throws EnvelopeException, TamperedBlockException {
     try (SegmentDecryptor decryptor =
-        new SegmentDecryptor(KEY, GOLDEN, 0, Arrays.copyOf(file, HEAD_BYTES))) {
+        new SegmentDecryptor(KEY, GOLDEN, 0, Arrays.copyOf(file, HEAD_BYTES), Optional.empty())) {
       SegmentHead head = decryptor.head();
       byte[] whole = Arrays.copyOf(file, (int) head.fileLength());
       for (int block : head.hashes().blocks().numbers()) {

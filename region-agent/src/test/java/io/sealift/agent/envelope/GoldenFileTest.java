@@ -27,6 +27,7 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
@@ -61,7 +62,8 @@ class GoldenFileTest {
   @EnumSource(AeadEngine.class)
   void theGoldenSegmentIsWrittenByteForByte(AeadEngine engine) throws IOException {
     try (SegmentEncryptor encryptor =
-        new SegmentEncryptor(key, GOLDEN, disk.hashes(0), counting(32, 32), engine)) {
+        new SegmentEncryptor(
+            key, GOLDEN, disk.hashes(0), counting(32, 32), Optional.empty(), engine)) {
       SealedFile file =
           SealedSegments.seal(encryptor, new TreeMap<>(Map.of(0, FRAME, 2, disk.block(0, 2))));
 
@@ -75,7 +77,7 @@ class GoldenFileTest {
 
     byte[] opened = new byte[100];
     try (SegmentDecryptor decryptor =
-        new SegmentDecryptor(key, GOLDEN, 0, Arrays.copyOf(file, 300))) {
+        new SegmentDecryptor(key, GOLDEN, 0, Arrays.copyOf(file, 300), Optional.empty())) {
       decryptor.open(2, SealedSegments.frame(decryptor.head(), 2, file), opened);
     }
 
@@ -136,7 +138,8 @@ class GoldenFileTest {
   private Manifest goldenManifest() throws IOException, EnvelopeException {
     SegmentHead head;
     try (SegmentDecryptor decryptor =
-        new SegmentDecryptor(key, GOLDEN, 0, Arrays.copyOf(goldenSegment(), 300))) {
+        new SegmentDecryptor(
+            key, GOLDEN, 0, Arrays.copyOf(goldenSegment(), 300), Optional.empty())) {
       head = decryptor.head();
     }
     return new Manifest(

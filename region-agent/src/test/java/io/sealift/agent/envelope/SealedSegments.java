@@ -12,6 +12,7 @@ import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.Optional;
 import java.util.Random;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -30,7 +31,8 @@ final class SealedSegments {
   @SuppressWarnings("ArrayRecordComponent") // Files are compared by their bytes, never as records.
   record SealedFile(byte[] bytes, SegmentReceipt receipt) {
     byte[] head() {
-      return Arrays.copyOf(bytes, SegmentFormat.headLength(ByteBuffer.wrap(bytes).getInt(16)));
+      return Arrays.copyOf(
+          bytes, SegmentFormat.headLength(ByteBuffer.wrap(bytes).getInt(16), false));
     }
   }
 
@@ -76,7 +78,8 @@ final class SealedSegments {
     SortedMap<Integer, byte[]> plain = new TreeMap<>();
     blocks.stream().forEach(block -> plain.put(block, plain(context, segment, block)));
     try (SegmentEncryptor encryptor =
-        new SegmentEncryptor(key, context, hashes(context, segment, blocks), salt, engine)) {
+        new SegmentEncryptor(
+            key, context, hashes(context, segment, blocks), salt, Optional.empty(), engine)) {
       return seal(encryptor, plain);
     }
   }
@@ -105,7 +108,8 @@ final class SealedSegments {
 
   static SegmentHead head(DataKey key, SealedFile file) throws EnvelopeException {
     try (SegmentDecryptor decryptor =
-        new SegmentDecryptor(key, CONTEXT, file.receipt().segment(), file.head())) {
+        new SegmentDecryptor(
+            key, CONTEXT, file.receipt().segment(), file.head(), Optional.empty())) {
       return decryptor.head();
     }
   }

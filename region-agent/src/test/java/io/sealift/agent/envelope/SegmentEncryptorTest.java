@@ -14,6 +14,7 @@ import io.sealift.security.cipher.AeadEngine;
 import java.util.BitSet;
 import java.util.HexFormat;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -25,7 +26,11 @@ class SegmentEncryptorTest {
 
   private SegmentEncryptor sealer(int segment, int... blocks) {
     return new SegmentEncryptor(
-        key, CONTEXT, SealedSegments.hashes(CONTEXT, segment, blocks(blocks)), salt(1));
+        key,
+        CONTEXT,
+        SealedSegments.hashes(CONTEXT, segment, blocks(blocks)),
+        salt(1),
+        Optional.empty());
   }
 
   @ParameterizedTest
@@ -34,7 +39,8 @@ class SegmentEncryptorTest {
     BitSet sealed = blocks(0, 2, 3, 7);
     SealedFile file = SealedSegments.seal(key, CONTEXT, 0, salt(1), sealed, engine);
 
-    try (SegmentDecryptor decryptor = new SegmentDecryptor(key, CONTEXT, 0, file.head(), engine)) {
+    try (SegmentDecryptor decryptor =
+        new SegmentDecryptor(key, CONTEXT, 0, file.head(), Optional.empty(), engine)) {
       SegmentHead head = decryptor.head();
       assertThat(head.hashes().encode())
           .isEqualTo(SealedSegments.hashes(CONTEXT, 0, sealed).encode());
@@ -156,7 +162,11 @@ class SegmentEncryptorTest {
 
     assertThatThrownBy(() ->
             new SegmentEncryptor(
-                closed, CONTEXT, SealedSegments.hashes(CONTEXT, 0, blocks(0)), salt(1)))
+                closed,
+                CONTEXT,
+                SealedSegments.hashes(CONTEXT, 0, blocks(0)),
+                salt(1),
+                Optional.empty()))
         .isInstanceOf(IllegalStateException.class);
     assertThat(closed).hasToString("DataKey[redacted]");
   }

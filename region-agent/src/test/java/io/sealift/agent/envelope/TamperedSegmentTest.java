@@ -14,6 +14,7 @@ import io.sealift.security.cipher.AeadEngine;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,7 +22,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class TamperedSegmentTest {
-  private static final int HEAD = SegmentFormat.headLength(8);
+  private static final int HEAD = SegmentFormat.headLength(8, false);
 
   private final DataKey key = SealedSegments.key(1);
   private final SealedFile file = SealedSegments.seal(key, CONTEXT, 0, salt(1), blocks(1, 2, 5));
@@ -30,7 +31,8 @@ class TamperedSegmentTest {
   private static void openAll(DataKey key, SealContext context, int segment, byte[] bytes)
       throws EnvelopeException {
     byte[] start = Arrays.copyOf(bytes, Math.min(HEAD, bytes.length));
-    try (SegmentDecryptor decryptor = new SegmentDecryptor(key, context, segment, start)) {
+    try (SegmentDecryptor decryptor =
+        new SegmentDecryptor(key, context, segment, start, Optional.empty())) {
       SegmentHead head = decryptor.head();
       if (head.fileLength() != bytes.length) {
         throw new EnvelopeException("file has a wrong length");
@@ -64,7 +66,8 @@ class TamperedSegmentTest {
 
   @Test
   void anAlteredBlockIsNamedAndNoneOfItsBytesComeOut() throws EnvelopeException {
-    try (SegmentDecryptor decryptor = new SegmentDecryptor(key, CONTEXT, 0, file.head())) {
+    try (SegmentDecryptor decryptor =
+        new SegmentDecryptor(key, CONTEXT, 0, file.head(), Optional.empty())) {
       byte[] opened = new byte[4096 + 1];
       Arrays.fill(opened, (byte) 7);
       byte[] frame = SealedSegments.frame(decryptor.head(), 5, file.bytes());
@@ -85,7 +88,8 @@ class TamperedSegmentTest {
   @ParameterizedTest
   @EnumSource(AeadEngine.class)
   void noEngineReleasesBytesOfAnAlteredBlock(AeadEngine engine) throws EnvelopeException {
-    try (SegmentDecryptor decryptor = new SegmentDecryptor(key, CONTEXT, 0, file.head(), engine)) {
+    try (SegmentDecryptor decryptor =
+        new SegmentDecryptor(key, CONTEXT, 0, file.head(), Optional.empty(), engine)) {
       byte[] opened = new byte[4096];
       byte[] bytes = SealedSegments.frame(decryptor.head(), 1, file.bytes());
       for (int at = 0; at < 4096; at += 61) {
@@ -187,7 +191,8 @@ class TamperedSegmentTest {
   @Test
   void anotherDataKeyIsToldByTheCommitmentBeforeABlockIsOpened() throws EnvelopeException {
 
-    assertThatThrownBy(() -> new SegmentDecryptor(SealedSegments.key(2), CONTEXT, 0, file.head()))
+    assertThatThrownBy(() ->
+            new SegmentDecryptor(SealedSegments.key(2), CONTEXT, 0, file.head(), Optional.empty()))
         .isInstanceOf(EnvelopeException.class)
         .hasMessageContaining("not sealed under this data key");
   }
@@ -204,7 +209,8 @@ class TamperedSegmentTest {
 
   @Test
   void aBlockThatTheTableCallsZeroIsNotOpened() throws EnvelopeException {
-    try (SegmentDecryptor decryptor = new SegmentDecryptor(key, CONTEXT, 0, file.head())) {
+    try (SegmentDecryptor decryptor =
+        new SegmentDecryptor(key, CONTEXT, 0, file.head(), Optional.empty())) {
       assertThatThrownBy(() -> decryptor.open(0, file.bytes(), new byte[4096]))
           .isInstanceOf(IllegalArgumentException.class);
     }
@@ -216,7 +222,7 @@ class TamperedSegmentTest {
     byte[] head = file.head();
     head[at] ^= (byte) 0x80;
 
-    assertThatThrownBy(() -> new SegmentDecryptor(key, CONTEXT, 0, head))
+    assertThatThrownBy(() -> new SegmentDecryptor(key, CONTEXT, 0, head, Optional.empty()))
         .isInstanceOf(EnvelopeException.class)
         .hasMessageStartingWith("header is not");
   }

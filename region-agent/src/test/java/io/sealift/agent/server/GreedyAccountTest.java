@@ -72,6 +72,7 @@ class GreedyAccountTest {
             prepared.get(disk),
             Optional.empty(),
             Optional.empty(),
+            Optional.empty(),
             Set.of(),
             Instant.now().plusSeconds(300)));
   }

@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicLong;
 
@@ -52,7 +53,11 @@ public final class ShuffledSegment {
   private SegmentEncryptor sealer() {
     try (DataKey key = DataKey.takeOwnershipOf(new byte[32])) {
       return new SegmentEncryptor(
-          key, new SealContext(new SealId("c-1"), GEOMETRY), hashes, new byte[32]);
+          key,
+          new SealContext(new SealId("c-1"), GEOMETRY),
+          hashes,
+          new byte[32],
+          Optional.empty());
     }
   }
 

@@ -155,15 +155,15 @@ class TransferCacheTest {
   }
 
   @Test
-  void checksAndFingerprintsStayAsLongAsTheirSnapshot() throws Exception {
-    Path checks = created(cache.checksPath(NEWER), 100);
+  void fingerprintsStayAsLongAsTheirSnapshot() throws Exception {
+
     Path pages = created(cache.pagesPath(NEWER), 100);
-    created(cache.checksPath(new SnapshotId("s-9")), 100);
+
     created(cache.pagesPath(new SnapshotId("s-9")), 100);
 
     cache.sweep(store, START.plus(Duration.ofDays(400)));
 
-    assertThat(left()).containsExactlyInAnyOrder(checks, pages);
+    assertThat(left()).containsExactly(pages);
   }
 
   @Test

@@ -25,6 +25,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -132,7 +133,8 @@ class CopyCountsTest {
     int blocks = GEOMETRY.blocksIn(0);
     BlockHashes hashes = new TestDisk(GEOMETRY, TestDisk.words(blocks * BLOCK, 1)).hashes(0);
     try (DataKey key = DataKey.generate(new SecureRandom());
-        SegmentEncryptor encryptor = new SegmentEncryptor(key, content, hashes, salt)) {
+        SegmentEncryptor encryptor =
+            new SegmentEncryptor(key, content, hashes, salt, Optional.empty())) {
       encryptor.seal(0, plain, BLOCK, sealed);
       long before = threads.getCurrentThreadAllocatedBytes();
       for (int block = 1; block < blocks; block++) {
@@ -142,7 +144,8 @@ class CopyCountsTest {
       assertThat(sealing / (blocks - 1)).isLessThan(BLOCK / 16);
 
       byte[] head = encryptor.finish(new AttemptId("a-1")).head();
-      try (SegmentDecryptor decryptor = new SegmentDecryptor(key, content, 0, head)) {
+      try (SegmentDecryptor decryptor =
+          new SegmentDecryptor(key, content, 0, head, Optional.empty())) {
         decryptor.open(blocks - 1, sealed, plain);
         before = threads.getCurrentThreadAllocatedBytes();
         decryptor.open(blocks - 1, sealed, plain);

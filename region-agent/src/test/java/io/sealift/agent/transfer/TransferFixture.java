@@ -5,6 +5,7 @@ import io.sealift.agent.rate.SendRateLimiter;
 import io.sealift.agent.server.AgentHttpServer;
 import io.sealift.agent.server.block.BlockPortContent;
 import io.sealift.agent.server.block.BlockServer;
+import io.sealift.agent.snapshot.SegmentPart;
 import io.sealift.agent.store.SegmentStore;
 import io.sealift.agent.store.StoreLayout;
 import io.sealift.agent.store.file.FileStore;
@@ -92,7 +93,7 @@ final class TransferFixture implements AutoCloseable {
     BlockPortContent.CommittedSegments segments =
         (snapshot, segment, range) ->
             snapshot.equals(SNAPSHOT) && segment == SEGMENT
-                ? Optional.of(store.open(snapshot, file))
+                ? Optional.of(new SegmentPart(store.open(snapshot, file), 0))
                 : Optional.empty();
     server =
         new BlockServer(

@@ -14,6 +14,7 @@ import io.sealift.coordinator.policy.QuotaValidator;
 import io.sealift.coordinator.policy.account.PushKeyRestrictions;
 import io.sealift.coordinator.policy.account.SeedKeyRestrictions;
 import io.sealift.coordinator.policy.copy.DeltaBaseSelector;
+import io.sealift.coordinator.policy.copy.SharedFiles;
 import io.sealift.coordinator.policy.imports.ImportVersionMatcher;
 import io.sealift.coordinator.query.JobReader;
 import io.sealift.coordinator.state.Snapshot;
@@ -163,6 +164,8 @@ public record ImportsResource(TransferTicketIssuer ticketIssuer) {
         state
             .find(Snapshot.class, Snapshot.KIND + id)
             .orElseThrow(() -> new IllegalStateException("a target's snapshot is missing"));
+    Optional<SnapshotId> base =
+        new DeltaBaseSelector(state).selectForImport(target, position, snapshot, caller::covers);
     return new TransferTicketIssuer.Upload(
         snapshot.geometry(),
         snapshot.compressed(),
@@ -170,7 +173,8 @@ public record ImportsResource(TransferTicketIssuer ticketIssuer) {
             .prepared()
             .orElseThrow(
                 () -> RefusedException.conflict("jobId", "the import is not prepared yet")),
-        new DeltaBaseSelector(state).selectForImport(target, position, snapshot, caller::covers),
+        base,
+        new SharedFiles(state).sharing(snapshot, base),
         QuotaValidator.remainingBytes(state, target.account(), target.region()),
         state.segments().of(id).values().stream()
             .map(receipt -> new SegmentFileName(receipt.segment(), receipt.attempt()))

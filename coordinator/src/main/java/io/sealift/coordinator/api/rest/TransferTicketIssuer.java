@@ -22,6 +22,7 @@ import io.sealift.protocol.api.TransferApi.DownloadJson;
 import io.sealift.protocol.api.TransferApi.UploadDiskJson;
 import io.sealift.protocol.api.TransferApi.UploadJson;
 import io.sealift.protocol.message.AgentMessage.AgentRegistered;
+import io.sealift.protocol.message.FileSharing;
 import io.sealift.protocol.message.PreparedSnapshot;
 import io.sealift.protocol.message.SegmentFileName;
 import io.sealift.protocol.message.TaskHeader;
@@ -60,6 +61,7 @@ public record TransferTicketIssuer(
       boolean compressed,
       PreparedSnapshot prepared,
       Optional<SnapshotId> base,
+      Optional<FileSharing> sharing,
       Optional<Long> roomBytes,
       List<SegmentFileName> sealedSegments) {}
 
@@ -124,6 +126,7 @@ public record TransferTicketIssuer(
                             disk.compressed(),
                             disk.prepared(),
                             disk.base(),
+                            disk.sharing(),
                             disk.roomBytes(),
                             rights,
                             expires)),

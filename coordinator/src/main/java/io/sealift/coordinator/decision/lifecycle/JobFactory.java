@@ -124,8 +124,10 @@ public record JobFactory(DecisionContext context) implements Decider {
   /**
    * Creates the job that repairs {@code damaged} by copying {@code source}. The copy belongs to no
    * image until it is complete, so a failed repair changes no image.
+   *
+   * @param base the snapshot whose intact blocks the copy reuses
    */
-  public CopyJobId repair(Snapshot damaged, Snapshot source, TransferMode transfer) {
+  public CopyJobId repair(Snapshot damaged, Snapshot source, Snapshot base, TransferMode transfer) {
     CopyJobId id = newJobId();
     CopyJob job =
         newJob(id, damaged.account())
@@ -152,7 +154,7 @@ public record JobFactory(DecisionContext context) implements Decider {
             unnamed,
             Optional.empty(),
             transfer,
-            List.of(damaged.snapshotId()),
+            List.of(base.snapshotId()),
             Optional.empty(),
             Optional.empty()),
         Optional.empty(),
@@ -334,6 +336,7 @@ public record JobFactory(DecisionContext context) implements Decider {
                 content.digest(),
                 content.sketch(),
                 content.compressed(),
+                Optional.empty(),
                 Optional.empty()));
     return id;
   }

@@ -11,13 +11,13 @@ import java.util.List;
  * file names of all their segments, and at least one. The target is committed when no snapshot is
  * left.
  *
- * <p>A file name takes about 55 bytes, so a full batch of {@link #MAX_SEGMENTS} fills half of the
- * largest Kafka record. A larger record would stop the engine, and stop it again after each
- * restart.
+ * <p>A file's name and the mask of its key take about 115 bytes, so a full batch of {@link
+ * #MAX_SEGMENTS} fills half of the largest Kafka record. A larger record would stop the engine, and
+ * stop it again after each restart.
  */
 public final class SnapshotCommitBatch {
   /** The maximum number of segments in one commit, unless a single snapshot has more. */
-  public static final int MAX_SEGMENTS = 65_536;
+  public static final int MAX_SEGMENTS = 32_768;
 
   private SnapshotCommitBatch() {}
 

@@ -146,12 +146,16 @@ public record SourceFailover(DecisionContext context) implements Decider {
   /**
    * Returns the disk with a newly selected base (the similar snapshot that its copy reuses),
    * because the copy's new source might lack the right to make a patch against the old base.
-   * Returns it unchanged if it is not prepared yet, or if the base has the same digest, as in a
-   * repair.
+   * Returns it unchanged if it is not prepared yet, or if the base has the same digest. A repair
+   * gets the damaged snapshot.
    *
    * @param position the index of the disk in its image
    */
   private Snapshot withBaseForSource(TargetCopy target, int position, Snapshot disk) {
+    Optional<Snapshot> damaged = state().references().replacedBy(disk);
+    if (damaged.isPresent()) {
+      return disk.withBase(damaged.map(Snapshot::snapshotId));
+    }
     boolean hasSameDigest =
         disk.base()
             .flatMap(state()::snapshot)

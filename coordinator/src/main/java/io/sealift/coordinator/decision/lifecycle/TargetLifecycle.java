@@ -1,6 +1,7 @@
 package io.sealift.coordinator.decision.lifecycle;
 
 import io.sealift.coordinator.decision.batch.DecisionContext;
+import io.sealift.coordinator.policy.copy.SharedFiles;
 import io.sealift.coordinator.state.AgentTask;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.DigestMismatch;
@@ -57,7 +58,23 @@ public record TargetLifecycle(DecisionContext context) implements Decider {
       // Resend the rate limit: the number of agents that share it may have changed.
       changes().sendDirectives(target.jobId());
     }
-    commitIfComplete(creating);
+    linkOrCommit(creating);
+  }
+
+  /**
+   * Links the equal segments of a copy that has no segment yet. Later ones are linked one by one.
+   */
+  private void linkOrCommit(TargetCopy target) {
+    boolean isNew =
+        target.state() instanceof TargetState.Creating
+            && state().segments().plainBytes(target.snapshots()) == 0
+            && state().openWork().tasksOf(target.id()).isEmpty()
+            && !state().openWork().pending(target.id()).isEmpty();
+    if (isNew && new SharedFiles(state()).startsWithLinks(target)) {
+      startTask(target.id(), new AgentTask.Link());
+    } else {
+      commitIfComplete(target);
+    }
   }
 
   /**
@@ -89,7 +106,7 @@ public record TargetLifecycle(DecisionContext context) implements Decider {
     } else if (target.state() instanceof TargetState.Committing) {
       startTask(target.id(), new AgentTask.Commit());
     } else {
-      commitIfComplete(target);
+      linkOrCommit(target);
     }
   }
 
@@ -143,7 +160,8 @@ public record TargetLifecycle(DecisionContext context) implements Decider {
   private void markAvailable(TargetCopy target) {
     target.snapshots().stream()
         .map(id -> state().snapshot(id).orElseThrow())
-        .forEach(snapshot -> changes().put(snapshot.available()));
+        .forEach(snapshot ->
+            changes().put(new SharedFileChecks(context).onFinished(snapshot.available())));
     transition(
         target,
         new TargetState.Available(now(), state().segments().transferredBytes(target.snapshots())));

@@ -2,6 +2,7 @@ package io.sealift.coordinator.decision.message;
 
 import io.sealift.coordinator.decision.lifecycle.SnapshotCommitBatch;
 import io.sealift.coordinator.policy.copy.DeltaBaseSelector;
+import io.sealift.coordinator.policy.copy.SharedFiles;
 import io.sealift.coordinator.policy.routing.AwaitedRegions;
 import io.sealift.coordinator.policy.routing.HubRouting;
 import io.sealift.coordinator.state.AgentTask;
@@ -18,9 +19,8 @@ import io.sealift.coordinator.state.cluster.CatalogEntry;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.SnapshotId;
 import io.sealift.protocol.api.BandwidthCalendar;
-import io.sealift.protocol.api.JobKind;
 import io.sealift.protocol.message.CommittedSnapshot;
-import io.sealift.protocol.message.SegmentFileName;
+import io.sealift.protocol.message.SegmentToCommit;
 import io.sealift.protocol.message.SnapshotPlan;
 import io.sealift.protocol.message.SnapshotToCommit;
 import io.sealift.protocol.message.SnapshotVerificationRange;
@@ -68,6 +68,9 @@ public record TaskMessageFactory(ClusterState state, TaskTicketIssuer tickets, T
         state.target(task.targetId()).filter(candidate -> !candidate.state().isTerminal());
     if (target.isEmpty()) {
       return Optional.empty();
+    }
+    if (task.work() instanceof AgentTask.Link) {
+      return Optional.of(linkMessage(task, target.get()));
     }
     if (task.work() instanceof AgentTask.Segment work) {
       return Optional.of(copySegmentMessage(task, target.get(), work));
@@ -118,7 +121,43 @@ public record TaskMessageFactory(ClusterState state, TaskTicketIssuer tickets, T
       }
     }
     return new TaskMessage.PrepareTarget(
-        task.head(state), target.account(), target.keyReference(), requiredBytes, plans, grants);
+        task.head(state),
+        target.account(),
+        target.keyReference(),
+        new SharedFiles(state).startsWithLinks(target) ? 0 : requiredBytes,
+        plans,
+        grants);
+  }
+
+  private TaskMessage linkMessage(AgentTask task, TargetCopy target) {
+    List<TaskMessage.DiskToLink> disks = new ArrayList<>();
+    for (SnapshotId id : target.snapshots()) {
+      Snapshot snapshot = snapshot(id);
+      SourceSnapshot source = snapshot.source().orElseThrow();
+      Optional<SnapshotId> base = base(task, target, snapshot);
+      disks.add(
+          new TaskMessage.DiskToLink(
+              snapshot.plan(),
+              snapshot.prepared().orElseThrow(),
+              snapshot(source.snapshotId()).committed().orElseThrow().manifestDigest(),
+              tickets.pull(task, source, 0, Optional.empty(), Duration.ZERO, false),
+              tickets.grant(task, source),
+              base,
+              new SharedFiles(state).sharing(snapshot, base)));
+    }
+    return new TaskMessage.LinkSegments(task.head(state), disks);
+  }
+
+  /**
+   * Returns the older version for a task. There is none if an earlier attempt has stalled, because
+   * a hanging file of the base may be the cause, or if it is no longer shared with the account.
+   */
+  private Optional<SnapshotId> base(AgentTask task, TargetCopy target, Snapshot snapshot) {
+    return target.transfer() != TransferMode.FULL && !task.hasStalled()
+        ? snapshot
+            .base()
+            .filter(id -> new DeltaBaseSelector(state).describe(target.account(), id).isPresent())
+        : Optional.empty();
   }
 
   private TaskMessage copySegmentMessage(
@@ -128,12 +167,7 @@ public record TaskMessageFactory(ClusterState state, TaskTicketIssuer tickets, T
     long segmentBytes = snapshot.geometry().segmentLength(work.segment());
     CommittedSnapshot manifest = snapshot(source.snapshotId()).committed().orElseThrow();
     DeltaBaseSelector baseSelector = new DeltaBaseSelector(state);
-    // Copy without a base if an earlier attempt has stalled, because a hanging file of the base may
-    // be the cause, or if the base is no longer shared with the account.
-    Optional<SnapshotId> base =
-        target.transfer() != TransferMode.FULL && !task.hasStalled()
-            ? snapshot.base().filter(id -> baseSelector.describe(target.account(), id).isPresent())
-            : Optional.empty();
+    Optional<SnapshotId> base = base(task, target, snapshot);
     // No patch if the base has the same digest, as in a repair: damaged blocks are sent whole.
     Optional<TransferTicket.PatchBase> patchBase =
         base.flatMap(state::snapshot)
@@ -161,7 +195,7 @@ public record TaskMessageFactory(ClusterState state, TaskTicketIssuer tickets, T
         patchBase.map(basePair ->
             new TaskMessage.Patch(
                 basePair.atSource().isPresent(), HubRouting.isHub(state, task.region()))),
-        state.job(target.jobId()).filter(job -> job.kind() == JobKind.REPAIR).map(job -> true));
+        new SharedFiles(state).sharing(snapshot, base));
   }
 
   /**
@@ -193,10 +227,8 @@ public record TaskMessageFactory(ClusterState state, TaskTicketIssuer tickets, T
     List<SnapshotToCommit> commits = new ArrayList<>();
     for (SnapshotId id : SnapshotCommitBatch.of(state, target)) {
       Snapshot snapshot = snapshot(id);
-      List<SegmentFileName> files =
-          state.segments().of(id).values().stream()
-              .map(receipt -> new SegmentFileName(receipt.segment(), receipt.attempt()))
-              .toList();
+      List<SegmentToCommit> files =
+          state.segments().of(id).values().stream().map(SegmentToCommit::of).toList();
       commits.add(
           new SnapshotToCommit(
               snapshot.plan(),

@@ -144,6 +144,7 @@ record CatalogEntryRestorer(
         entry.plan().digest(),
         entry.sketch(),
         entry.plan().compressed(),
+        Optional.empty(),
         Optional.empty());
   }
 
@@ -355,6 +356,7 @@ record CatalogEntryRestorer(
         disk.digest(),
         Optional.empty(),
         sibling.compressed(),
+        Optional.empty(),
         Optional.empty());
   }
 

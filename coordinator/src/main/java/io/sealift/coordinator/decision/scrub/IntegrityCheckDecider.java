@@ -2,6 +2,7 @@ package io.sealift.coordinator.decision.scrub;
 
 import io.sealift.coordinator.decision.batch.DecisionContext;
 import io.sealift.coordinator.decision.lifecycle.Decider;
+import io.sealift.coordinator.decision.lifecycle.SharedFileChecks;
 import io.sealift.coordinator.state.AgentTask;
 import io.sealift.coordinator.state.DigestMismatch;
 import io.sealift.coordinator.state.Operation;
@@ -11,7 +12,6 @@ import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetId;
 import io.sealift.coordinator.state.UnusableReason;
 import io.sealift.coordinator.state.cluster.ClusterState;
-import io.sealift.model.CopyJobId;
 import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotId;
 import io.sealift.protocol.message.ReportMessage.SnapshotsVerified;
@@ -28,8 +28,6 @@ import java.util.Optional;
  * suspected damage. Only a check by an agent of the snapshot's own region can mark it as damaged.
  */
 public record IntegrityCheckDecider(DecisionContext context) implements Decider {
-  /** The placeholder job id of the tasks that check suspected damage. */
-  private static final CopyJobId SUSPICION_JOB_ID = new CopyJobId("j-suspicion");
 
   /**
    * The maximum number of pending checks of suspected damage in a region. Further suspicions are
@@ -76,7 +74,7 @@ public record IntegrityCheckDecider(DecisionContext context) implements Decider 
         SnapshotVerificationRange.of(
             snapshot.committed().get(), snapshot.digest(), firstSegment, endSegment);
     var check = new AgentTask.Check(List.of(range), Optional.empty(), Optional.empty());
-    TargetId queue = new TargetId(SUSPICION_JOB_ID, snapshot.region());
+    TargetId queue = new TargetId(AgentTask.Check.SUSPICION_JOB_ID, snapshot.region());
     Collection<AgentTask> openTasks = state().openWork().tasksOf(queue);
     if (openTasks.size() < MAX_SUSPICIONS_PER_REGION
         && openTasks.stream().noneMatch(task -> task.work().equals(check))) {
@@ -95,7 +93,10 @@ public record IntegrityCheckDecider(DecisionContext context) implements Decider 
     if (task.isPresent() && task.get().work() instanceof AgentTask.Check check) {
       long unchecked = 0;
       for (SnapshotVerificationRange range : check.snapshots()) {
-        List<SnapshotVerificationProblem> problems = recordDamage(range.snapshotId(), report);
+        // A check of several suspects is that of the relatives, so it starts no further one.
+        boolean checksRelatives = check.reached().isEmpty() && check.snapshots().size() > 1;
+        List<SnapshotVerificationProblem> problems =
+            recordDamage(range.snapshotId(), report, !checksRelatives);
         if (problems.isEmpty() && coversWholeSnapshot(range)) {
           check.reached().ifPresent(pass -> onCheckPassed(range.snapshotId(), pass.startedAt()));
         }
@@ -123,7 +124,7 @@ public record IntegrityCheckDecider(DecisionContext context) implements Decider 
     boolean allDisksPresent = true;
     for (SnapshotId id : verification.snapshots()) {
       allDisksPresent &= findFinished(id).isPresent();
-      if (recordDamage(id, report).isEmpty()) {
+      if (recordDamage(id, report, true).isEmpty()) {
         Instant started = verification.startedAt().orElse(operation.createdAt());
         onCheckPassed(id, started);
         // Clear the digest mismatches reported before this verification. Scrubs never clear them,
@@ -179,7 +180,8 @@ public record IntegrityCheckDecider(DecisionContext context) implements Decider 
   }
 
   /** Records the damage of one snapshot, if there is any. Returns all its problems. */
-  private List<SnapshotVerificationProblem> recordDamage(SnapshotId id, SnapshotsVerified report) {
+  private List<SnapshotVerificationProblem> recordDamage(
+      SnapshotId id, SnapshotsVerified report, boolean spreads) {
     List<SnapshotVerificationProblem> problems =
         report.problems().stream().filter(problem -> problem.snapshotId().equals(id)).toList();
     problems.stream()
@@ -187,8 +189,12 @@ public record IntegrityCheckDecider(DecisionContext context) implements Decider 
         .findFirst()
         .ifPresent(damage ->
             findFinished(id)
-                .ifPresent(snapshot ->
-                    health().markDamaged(snapshot, damage.reason().attributedTo(report.region()))));
+                .ifPresent(snapshot -> {
+                  health().markDamaged(snapshot, damage.reason().attributedTo(report.region()));
+                  if (spreads && snapshot.status() == Snapshot.Status.AVAILABLE) {
+                    new SharedFileChecks(context).onDamaged(snapshot);
+                  }
+                }));
     return problems;
   }
 

@@ -7,6 +7,7 @@ import io.sealift.coordinator.decision.lifecycle.TargetLifecycle;
 import io.sealift.coordinator.decision.lifecycle.TargetPermissionChecker;
 import io.sealift.coordinator.policy.AccountScopedLookup;
 import io.sealift.coordinator.policy.RequestFieldValidator;
+import io.sealift.coordinator.policy.copy.SharedFiles;
 import io.sealift.coordinator.policy.routing.HubRouting;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.DigestMismatch;
@@ -28,6 +29,7 @@ import io.sealift.protocol.api.RefusedException;
 import io.sealift.protocol.message.TransferMode;
 import io.sealift.runtime.schedule.Backoff;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
@@ -39,6 +41,9 @@ import java.util.stream.Stream;
  * Starts repairs. A repair is a job that copies a healthy snapshot with the same plain bytes, with
  * the broken snapshot as its base. {@link TargetLifecycle} replaces the broken snapshot with the
  * copy once the copy is durable.
+ *
+ * <p>Versions that share a damaged file are repaired one after the other. The later ones copy
+ * themselves with the repaired one as their base, so they need no other region, and share again.
  */
 public record RepairDecider(DecisionContext context) implements Decider {
   /**
@@ -48,13 +53,44 @@ public record RepairDecider(DecisionContext context) implements Decider {
 
   public void startDue(List<Snapshot> damaged) {
     for (Snapshot snapshot : damaged) {
-      if (Repair.runningTarget(state(), snapshot).isEmpty() && keyProblem(snapshot).isEmpty()) {
+      if (Repair.runningTarget(state(), snapshot).isEmpty()
+          && keyProblem(snapshot).isEmpty()
+          && !awaitsRelative(snapshot)
+          && startFromRelative(snapshot).isEmpty()) {
         sources(snapshot, Optional.empty())
             .filter(source -> hasAgent(source.region()) && isDue(snapshot, source))
             .findFirst()
-            .ifPresent(source -> start(snapshot, source));
+            .ifPresent(source -> start(snapshot, source, snapshot));
       }
     }
+  }
+
+  private boolean awaitsRelative(Snapshot damaged) {
+    SharedFiles sharedFiles = new SharedFiles(state());
+    return state()
+        .references()
+        .targetsIn(damaged.region())
+        .filter(target -> !(target.state() instanceof TargetState.Paused))
+        .flatMap(target -> state().snapshot(target.snapshots().getFirst()).stream())
+        .flatMap(copy -> state().references().replacedBy(copy).stream())
+        .anyMatch(other ->
+            (damaged.usesOlderFiles() || other.usesOlderFiles())
+                && sharedFiles.areRelated(damaged, other));
+  }
+
+  /** Starts a repair without another region, if a relative was repaired since the last try. */
+  private Optional<CopyJobId> startFromRelative(Snapshot damaged) {
+    if (damaged.isLost() || transfer(damaged, damaged) == TransferMode.FULL) {
+      return Optional.empty();
+    }
+    Instant since =
+        Repair.of(state(), damaged.snapshotId())
+            .flatMap(repair -> state().job(repair.jobId()))
+            .map(CopyJob::createdAt)
+            .orElse(damaged.createdAt());
+    return new SharedFiles(state())
+        .repairedRelative(damaged, since)
+        .map(relative -> start(damaged, damaged, relative));
   }
 
   /**
@@ -130,12 +166,17 @@ public record RepairDecider(DecisionContext context) implements Decider {
     if (keyProblem.isPresent()) {
       throw refusal(image, keyProblem.get().reason());
     }
+    Optional<CopyJobId> localJob =
+        sourceRegion.isEmpty() ? startFromRelative(damaged) : Optional.empty();
+    if (localJob.isPresent()) {
+      return localJob.get();
+    }
     Snapshot source =
         sources(damaged, sourceRegion)
             .findFirst()
             .orElseThrow(() -> refusal(image, noSourceMessage(damaged, sourceRegion)));
     running.ifPresent(lifecycle()::cancel);
-    return start(damaged, source);
+    return start(damaged, source, damaged);
   }
 
   private String noSourceMessage(Snapshot damaged, Optional<RegionId> sourceRegion) {
@@ -216,10 +257,12 @@ public record RepairDecider(DecisionContext context) implements Decider {
     return Repair.of(state(), damaged.snapshotId()).map(Repair::sources).orElse(List.of());
   }
 
-  private CopyJobId start(Snapshot damaged, Snapshot source) {
-    TransferMode transfer =
-        policy().catalog().transfer(damaged.account(), source.region(), damaged.region());
-    CopyJobId job = jobs().repair(damaged, source, transfer);
+  private TransferMode transfer(Snapshot damaged, Snapshot source) {
+    return policy().catalog().transfer(damaged.account(), source.region(), damaged.region());
+  }
+
+  private CopyJobId start(Snapshot damaged, Snapshot source, Snapshot base) {
+    CopyJobId job = jobs().repair(damaged, source, base, transfer(damaged, source));
     Optional<Repair> previous = Repair.of(state(), damaged.snapshotId());
     List<SnapshotId> triedSources = new ArrayList<>(triedSources(damaged));
     triedSources.remove(source.snapshotId());

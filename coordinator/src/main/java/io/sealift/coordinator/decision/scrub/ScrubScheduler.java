@@ -2,6 +2,7 @@ package io.sealift.coordinator.decision.scrub;
 
 import io.sealift.coordinator.decision.batch.DecisionContext;
 import io.sealift.coordinator.decision.lifecycle.Decider;
+import io.sealift.coordinator.policy.copy.SharedFiles;
 import io.sealift.coordinator.state.AgentTask;
 import io.sealift.coordinator.state.Scrub;
 import io.sealift.coordinator.state.Snapshot;
@@ -171,7 +172,9 @@ public record ScrubScheduler(DecisionContext context) implements Decider {
           segment = dataSegments.nextSetBit(segment + 1);
         }
         end = segment < 0 ? end : segment;
-        checks.add(SnapshotVerificationRange.of(committed, snapshot.digest(), first, end));
+        checks.add(
+            SnapshotVerificationRange.of(committed, snapshot.digest(), first, end)
+                .after(new SharedFiles(state()).checkedBefore(snapshot)));
       }
       position = Scrub.Position.of(snapshot, end);
     }

@@ -268,6 +268,12 @@ public final class OpenWorkIndex {
             .orElse(0L);
   }
 
+  /** Whether the target's only task links its equal segments. */
+  public boolean isLinking(TargetId id) {
+    Collection<AgentTask> tasks = tasksOf(id);
+    return tasks.size() == 1 && tasks.iterator().next().work() instanceof AgentTask.Link;
+  }
+
   public Optional<TaskId> taskFor(Segment segment) {
     return Optional.ofNullable(tasksBySegment.get(segment));
   }

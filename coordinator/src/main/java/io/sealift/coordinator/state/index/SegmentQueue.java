@@ -246,6 +246,7 @@ public final class SegmentQueue {
       Optional<Uplink> uplink = Uplink.of(state, id).filter(link -> link.isLimited(state));
       boolean isQueued =
           !target.imported()
+              && !workIndex.isLinking(id)
               && uplink.filter(link -> link.isOff(state)).isEmpty()
               && taskIndex.blockedCount(id) < MAX_BLOCKED_TASKS
               && limit.filter(rate -> tasks >= rate.maxConcurrentSegments()).isEmpty();

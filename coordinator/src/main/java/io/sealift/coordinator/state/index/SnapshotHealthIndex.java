@@ -131,7 +131,7 @@ public final class SnapshotHealthIndex {
       return Optional.empty();
     }
     return oldest(scrub.region())
-        .map(Snapshot::createdAt)
+        .map(Snapshot::filesCheckedAt)
         .map(created ->
             scrub
                 .last()

@@ -33,6 +33,7 @@ import io.sealift.protocol.api.AccountRole;
 import io.sealift.protocol.api.ImageStatus;
 import io.sealift.protocol.api.JobState;
 import io.sealift.protocol.api.OperationState;
+import io.sealift.protocol.message.FileSharing;
 import io.sealift.protocol.message.JobEventMessage;
 import io.sealift.protocol.message.TaskMessage;
 import io.sealift.protocol.message.TaskMessage.PrepareTarget;
@@ -93,7 +94,7 @@ class RepairTest {
     cluster.perform(started());
     for (var segment : cluster.all(TaskMessage.CopySegment.class).toList()) {
       assertThat(segment.base()).contains(disk);
-      assertThat(segment.isRepair()).contains(true);
+      assertThat(segment.sharing()).contains(FileSharing.AFTER_CHECK);
       cluster.perform(cluster.take(TaskMessage.CopySegment.class));
     }
     assertThat(cluster.state.find(PendingSnapshotDeletion.key(disk))).isEmpty();

@@ -226,7 +226,8 @@ class ScrubTest {
                 "ab".repeat(32),
                 cluster.state.snapshot(image.snapshots().get(0)).orElseThrow().digest(),
                 2,
-                3));
+                3,
+                Optional.empty()));
   }
 
   @Test

@@ -6,8 +6,8 @@ import io.sealift.agent.patch.PatchService;
 import io.sealift.agent.rate.SendRateLimiter;
 import io.sealift.agent.snapshot.CommittedSnapshots;
 import io.sealift.agent.snapshot.PatchKind;
+import io.sealift.agent.snapshot.SegmentPart;
 import io.sealift.agent.store.StoreException;
-import io.sealift.agent.store.StoredFile;
 import io.sealift.model.FailureException;
 import io.sealift.model.SnapshotId;
 import io.sealift.net.http.ByteRange;
@@ -39,7 +39,7 @@ public record BlockPortContent(
      * or if the segment holds no data. Fails with {@code SOURCE_CORRUPT} if the file is missing or
      * cannot be read.
      */
-    Optional<StoredFile> find(SnapshotId snapshot, int segment, ByteRange range)
+    Optional<SegmentPart> find(SnapshotId snapshot, int segment, ByteRange range)
         throws StoreException, KmsException;
   }
 

@@ -7,6 +7,7 @@ import io.sealift.agent.server.AgentHttpServer;
 import io.sealift.agent.server.BodyReader;
 import io.sealift.agent.server.CongestionControlTuner;
 import io.sealift.agent.snapshot.PatchKind;
+import io.sealift.agent.snapshot.SegmentPart;
 import io.sealift.agent.store.StoreException;
 import io.sealift.agent.store.StoredFile;
 import io.sealift.agent.transfer.BlockPortUrlPath;
@@ -248,8 +249,9 @@ public final class BlockServer extends AgentHttpServer {
   private Runnable prepareSegment(
       HttpServerRequest request, SnapshotId snapshot, int segment, ByteRange range)
       throws HttpRefusalException {
-    StoredFile file = find(snapshot, segment, range);
-    if (range.end() > file.lengthBytes()) {
+    SegmentPart part = find(snapshot, segment, range);
+    StoredFile file = part.file();
+    if (range.end() > part.end()) {
       file.close();
       throw new HttpRefusalException(416, "range ends after the segment's end");
     }
@@ -257,12 +259,15 @@ public final class BlockServer extends AgentHttpServer {
     if (file.localFile().isPresent()) {
       file.close();
       sendBody =
-          () -> send(request, new Selection(snapshot, segment, file.localFile().get(), range));
+          () ->
+              send(
+                  request,
+                  new Selection(snapshot, segment, file.localFile().get(), part.inFile(range)));
     } else {
-      sendBody = sender.prepare(request, file, range, content.sendLimit().isLimited());
+      sendBody = sender.prepare(request, file, part.inFile(range), content.sendLimit().isLimited());
     }
     return () -> {
-      var _ = partialContent(request, range, file.lengthBytes());
+      var _ = partialContent(request, range, part.end());
       sendBody.run();
     };
   }
@@ -284,7 +289,7 @@ public final class BlockServer extends AgentHttpServer {
     return pull;
   }
 
-  private StoredFile find(SnapshotId snapshot, int segment, ByteRange range)
+  private SegmentPart find(SnapshotId snapshot, int segment, ByteRange range)
       throws HttpRefusalException {
     try {
       return content

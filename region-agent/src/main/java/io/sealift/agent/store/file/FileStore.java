@@ -10,7 +10,9 @@ import io.sealift.agent.store.TransferCache;
 import io.sealift.agent.store.WritableSegmentFile;
 import io.sealift.model.AttemptId;
 import io.sealift.model.FailureCode;
+import io.sealift.model.FailureException;
 import io.sealift.model.SnapshotId;
+import io.sealift.model.StopSignal;
 import io.sealift.model.StoreId;
 import io.sealift.protocol.message.SegmentFileName;
 import io.sealift.protocol.message.StoreIdentity;
@@ -20,8 +22,10 @@ import io.sealift.runtime.file.DiskReserve;
 import io.sealift.runtime.schedule.Scheduler;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.ByteBuffer;
 import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.DirectoryStream;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -38,6 +42,7 @@ import java.util.function.ObjIntConsumer;
 /** A store in a directory, with the layout of {@link StoreLayout}. */
 public final class FileStore implements SegmentStore {
   private static final int MAX_DELETE_ROUNDS = 100;
+  private static final int COPY_BUFFER_BYTES = 256 << 10;
   private final Path snapshotsDirectory;
   private final Path root;
   private final Optional<StoreId> storeId;
@@ -122,6 +127,68 @@ public final class FileStore implements SegmentStore {
     } catch (IOException e) {
       throw StoreException.of(
           "create a file for segment %d of snapshot %s".formatted(segment, snapshot), e);
+    }
+  }
+
+  @Override
+  public boolean link(SnapshotId from, SnapshotId to, SegmentFileName file, StopSignal stop)
+      throws FailureException {
+    try {
+      Files.createLink(path(to, file), path(from, file));
+    } catch (FileAlreadyExistsException e) {
+      return true;
+    } catch (NoSuchFileException e) {
+      requireMounted();
+      return false;
+    } catch (IOException | UnsupportedOperationException e) {
+      // The file system has no hard links, or this file has too many. Other causes recur here.
+      copy(from, to, file, stop);
+    }
+    return true;
+  }
+
+  private void copy(SnapshotId from, SnapshotId to, SegmentFileName file, StopSignal stop)
+      throws FailureException {
+    try (StoredFile source = open(from, file)) {
+      SegmentFileWriter.deleteIfAbandoned(path(to, file));
+      try (SegmentFileWriter target = new SegmentFileWriter(path(to, file), cache)) {
+        ByteBuffer buffer = ByteBuffer.allocate(COPY_BUFFER_BYTES);
+        for (long position = 0; position < source.lengthBytes(); position += buffer.capacity()) {
+          stop.check();
+          source.read(
+              buffer
+                  .clear()
+                  .limit((int) Math.min(buffer.capacity(), source.lengthBytes() - position)),
+              position);
+          target.write(buffer.flip(), position);
+        }
+        target.complete();
+      }
+    } catch (IOException e) {
+      throw StoreException.of("copy a file into snapshot " + to, e);
+    }
+  }
+
+  @Override
+  public void syncLinks(SnapshotId snapshot) throws StoreException {
+    try {
+      Directories.sync(directory(snapshot));
+    } catch (IOException e) {
+      throw StoreException.of("link files into snapshot " + snapshot, e);
+    }
+  }
+
+  @Override
+  public boolean hasHardLinks() {
+    return true;
+  }
+
+  @Override
+  public boolean isSameFile(SnapshotId one, SnapshotId other, SegmentFileName file) {
+    try {
+      return Files.isSameFile(path(one, file), path(other, file));
+    } catch (IOException e) {
+      return false;
     }
   }
 

@@ -165,6 +165,23 @@ final class BucketClient implements ConditionalFileStorage, AutoCloseable {
         Set.of(PRECONDITION_FAILED));
   }
 
+  /** Lets the server copy an object. Returns false if that object does not exist. */
+  boolean copy(String from, String to) throws StoreException {
+    try {
+      client.copyObject(request ->
+          request
+              .sourceBucket(url.bucket())
+              .sourceKey(url.key(from))
+              .destinationBucket(url.bucket())
+              .destinationKey(url.key(to)));
+      return true;
+    } catch (NoSuchKeyException e) {
+      return false;
+    } catch (SdkException e) {
+      throw recordWriteFailure("write to", e);
+    }
+  }
+
   @Override
   public boolean replace(String name, Optional<String> expectedVersion, byte[] bytes)
       throws StoreException {

@@ -14,7 +14,9 @@ import io.sealift.agent.store.TransferCache;
 import io.sealift.agent.store.WritableSegmentFile;
 import io.sealift.model.AttemptId;
 import io.sealift.model.FailureCode;
+import io.sealift.model.FailureException;
 import io.sealift.model.SnapshotId;
+import io.sealift.model.StopSignal;
 import io.sealift.model.StoreId;
 import io.sealift.model.WriteFailureCause;
 import io.sealift.net.http.ByteRange;
@@ -38,7 +40,7 @@ import software.amazon.awssdk.core.sync.RequestBody;
  */
 final class BucketStore implements SegmentStore {
   /** A range that is long enough for the head of a usual segment. */
-  private static final ByteRange HEAD_RANGE = new ByteRange(0, 8 << 10);
+  private static final ByteRange HEAD_RANGE = new ByteRange(0, 12 << 10);
 
   private static final int MAX_PREPARED_SNAPSHOTS = 10_000;
 
@@ -177,6 +179,19 @@ final class BucketStore implements SegmentStore {
           }
           deleteUnlessPrepared(snapshot, name);
         });
+  }
+
+  @Override
+  public boolean link(SnapshotId from, SnapshotId to, SegmentFileName file, StopSignal stop)
+      throws FailureException {
+    health.requireWritable();
+    String name = ObjectNames.segment(to, file);
+    if (!bucket.copy(ObjectNames.segment(from, file), name)) {
+      requireMounted();
+      return false;
+    }
+    deleteUnlessPrepared(to, name);
+    return true;
   }
 
   private void requirePrepared(SnapshotId snapshot) throws StoreException {

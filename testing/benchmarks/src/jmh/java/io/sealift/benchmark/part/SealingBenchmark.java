@@ -62,7 +62,7 @@ public class SealingBenchmark {
   @Benchmark
   @OperationsPerInvocation(BLOCKS)
   public int open() throws EnvelopeException {
-    try (SegmentDecryptor opener = new SegmentDecryptor(key, content, 0, head)) {
+    try (SegmentDecryptor opener = new SegmentDecryptor(key, content, 0, head, Optional.empty())) {
       int length = 0;
       for (int block = 0; block < BLOCKS; block++) {
         length += opener.open(BLOCKS - 1, sealed, plain);
@@ -74,7 +74,7 @@ public class SealingBenchmark {
   /** Heads per second, decrypted and parsed. */
   @Benchmark
   public SegmentHead segmentHead() throws EnvelopeException {
-    try (SegmentDecryptor opener = new SegmentDecryptor(key, content, 0, head)) {
+    try (SegmentDecryptor opener = new SegmentDecryptor(key, content, 0, head, Optional.empty())) {
       return opener.head();
     }
   }
@@ -89,7 +89,7 @@ public class SealingBenchmark {
   private byte[] sealSegment() {
     byte[] salt = new byte[32];
     random.nextBytes(salt);
-    try (SegmentEncryptor sealer = new SegmentEncryptor(key, content, hashes, salt)) {
+    try (SegmentEncryptor sealer = new SegmentEncryptor(key, content, hashes, salt, Optional.empty())) {
       for (int block = 0; block < BLOCKS; block++) {
         sealer.seal(block, plain, BLOCK, sealed);
       }

@@ -111,6 +111,9 @@ final class StubAgents {
                           Base64.getEncoder().encodeToString(randomBytes(60)))))
               .toList());
     }
+    if (task instanceof TaskMessage.LinkSegments) {
+      return new ReportMessage.LinkingEnded(task.head(), attempt, agent);
+    }
     if (task instanceof TaskMessage.CopySegment copy) {
       return new ReportMessage.SegmentSealed(
           task.head(),

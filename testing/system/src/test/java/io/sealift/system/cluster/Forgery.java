@@ -25,6 +25,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /**
@@ -48,7 +49,8 @@ enum Forgery {
         throws IOException, FailureException {
       byte[] bytes = Files.readAllBytes(file);
       byte[] start = Arrays.copyOf(bytes, SegmentEncryptor.headLength(context.geometry(), segment));
-      try (SegmentDecryptor decryptor = new SegmentDecryptor(key, context, segment, start)) {
+      try (SegmentDecryptor decryptor =
+          new SegmentDecryptor(key, context, segment, start, Optional.empty())) {
         SegmentHead head = decryptor.head();
         Map<Integer, byte[]> blocks = new TreeMap<>();
         for (int block : head.hashes().blocks().numbers()) {
@@ -93,7 +95,7 @@ enum Forgery {
             genuine.catalog());
     byte[] encoded = ManifestCodec.encode(manifest, key);
     Files.write(files.directory().resolve("manifest.json"), encoded);
-    return manifest.committedAs(encoded);
+    return manifest.committedAs(encoded, true);
   }
 
   private SegmentHead rewrite(Path file, DataKey key, SealContext context, SegmentReceipt receipt)
@@ -109,7 +111,8 @@ enum Forgery {
     }
     BlockHashes table =
         this == BLOCKS ? hashes : new BlockHashes(hashes.blocks(), forged.toByteArray());
-    try (SegmentEncryptor encryptor = new SegmentEncryptor(key, context, table, Salts.generate());
+    try (SegmentEncryptor encryptor =
+            new SegmentEncryptor(key, context, table, Salts.generate(), Optional.empty());
         OutputStream output = Files.newOutputStream(file)) {
       ByteArrayOutputStream frames = new ByteArrayOutputStream();
       blocks.forEach((block, plain) -> {
@@ -121,7 +124,8 @@ enum Forgery {
       output.write(ends.head());
       frames.writeTo(output);
       output.write(ends.padding());
-      try (SegmentDecryptor decryptor = new SegmentDecryptor(key, context, segment, ends.head())) {
+      try (SegmentDecryptor decryptor =
+          new SegmentDecryptor(key, context, segment, ends.head(), Optional.empty())) {
         return decryptor.head();
       }
     }

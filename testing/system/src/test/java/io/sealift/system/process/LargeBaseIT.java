@@ -35,6 +35,7 @@ import java.util.BitSet;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -193,9 +194,11 @@ class LargeBaseIT {
     byte[] sealed = new byte[plain.length];
     Path path = directory.resolve("%08d-a-large.seg".formatted(segment));
     try (SegmentEncryptor stream =
-            new SegmentEncryptor(key, context, anyHashes(context, segment), salt);
+            new SegmentEncryptor(
+                key, context, anyHashes(context, segment), salt, Optional.empty());
         SegmentEncryptor encryptor =
-            new SegmentEncryptor(key, context, anyHashes(context, segment), salt);
+            new SegmentEncryptor(
+                key, context, anyHashes(context, segment), salt, Optional.empty());
         RandomAccessFile file = new RandomAccessFile(path.toFile(), "rw")) {
       for (int block = 0; block < context.geometry().blocksIn(segment); block++) {
         stream.seal(block, zeros, plain.length, plain);

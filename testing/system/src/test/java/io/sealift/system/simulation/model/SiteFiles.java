@@ -13,7 +13,6 @@ import io.sealift.agent.kms.EncryptionContext;
 import io.sealift.agent.kms.KmsException;
 import io.sealift.agent.kms.local.KeyRingLocator;
 import io.sealift.agent.kms.local.KeyRingReader;
-import io.sealift.agent.snapshot.CommittedSnapshots;
 import io.sealift.agent.store.StoreLayout;
 import io.sealift.blocks.disk.BlockCompression;
 import io.sealift.coordinator.state.Snapshot;
@@ -65,7 +64,7 @@ final class SiteFiles {
   }
 
   Path file(SnapshotId snapshot, SegmentReceipt receipt) {
-    return directory(snapshot).resolve(StoreLayout.nameOf(CommittedSnapshots.fileOf(receipt)));
+    return directory(snapshot).resolve(StoreLayout.nameOf(receipt.file().name()));
   }
 
   List<SnapshotId> snapshots() {
@@ -157,7 +156,8 @@ final class SiteFiles {
                 key,
                 new SealContext(prepared.sealId(), geometry),
                 segment,
-                Arrays.copyOf(file, headLength))) {
+                Arrays.copyOf(file, headLength),
+                Optional.empty())) {
       assertThat(opened.head().receipt(receipt.attempt())).as("R5: the receipt").isEqualTo(receipt);
       assertThat(receipt.sealedBlocks()).as("R5: the blocks of %s", receipt).isOne();
       byte[] frame = new byte[opened.head().storedLength(0)];

@@ -92,7 +92,7 @@ final class StoreAudit {
     CommittedSnapshot committed = snapshot.committed().orElseThrow();
     var manifest = files.manifest(id);
     require(
-        manifest.committedAs(files.manifestFile(id)).equals(committed),
+        manifest.committedAs(files.manifestFile(id), true).equals(committed),
         "R5: another manifest",
         manifest);
     require(manifest.sealId().equals(prepared.sealId()), "R5: another data key", manifest);
