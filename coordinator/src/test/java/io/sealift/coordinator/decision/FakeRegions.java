@@ -90,6 +90,18 @@ public final class FakeRegions {
   Consumer<ReportMessage> reports = this::report;
   public int drawn;
   public Runnable afterBatch = () -> {};
+
+  /**
+   * Whether an agent that has prepared a copy also takes its next task, and finds nothing equal.
+   */
+  public boolean endsLinksAtOnce = true;
+
+  /** Whether each snapshot with an older version is committed as using that version's files. */
+  public boolean sharesFiles;
+
+  /** The version of the key that wraps the next data keys. */
+  public int keyVersion = 1;
+
   IdSource ids = () -> Long.toString(1_000_000 + ++drawn);
 
   public FakeRegions() {
@@ -288,8 +300,12 @@ public final class FakeRegions {
 
   CommittedSnapshot committed(SnapshotToCommit commit) {
     SnapshotId id = commit.plan().snapshotId();
-    return CommittedSnapshot.of(
-        id, commit.plan().geometry(), state.segments().of(id).values(), "ab".repeat(32), 1);
+    CommittedSnapshot whole =
+        CommittedSnapshot.of(
+            id, commit.plan().geometry(), state.segments().of(id).values(), "ab".repeat(32), 1);
+    return sharesFiles && state.snapshot(id).flatMap(Snapshot::base).isPresent()
+        ? whole.adding(1)
+        : whole;
   }
 
   public ReportMessage keyChanged(TaskHeader head, KeyId key, AccountId owner, KeyState keyState) {
@@ -302,7 +318,9 @@ public final class FakeRegions {
 
   PreparedSnapshot prepared(SnapshotId id) {
     return new PreparedSnapshot(
-        id, new SealId(SealId.PREFIX + next()), new WrappedKey(new KeyId("key-1"), 1, "wrapped"));
+        id,
+        new SealId(SealId.PREFIX + next()),
+        new WrappedKey(new KeyId("key-1"), keyVersion, "wrapped"));
   }
 
   public SegmentReceipt receipt(int segment, AttemptId attempt, long plainBytes) {
@@ -445,9 +463,4 @@ public final class FakeRegions {
         TestSigner.SIGNER.verifier(),
         now);
   }
-
-  /**
-   * Whether an agent that has prepared a copy also takes its next task, and finds nothing equal.
-   */
-  public boolean endsLinksAtOnce = true;
 }
