@@ -99,7 +99,8 @@ class CopyDryRunPlannerTest {
         TestDigests.of(id),
         Optional.empty(),
         true,
-        Optional.empty(), Optional.empty());
+        Optional.empty(),
+        Optional.empty());
   }
 
   private void put(Entity entity) {

@@ -259,7 +259,8 @@ final class EquivalentInterfacesTest {
             TestDigests.of(OLD_DISK),
             Optional.empty(),
             true,
-            Optional.empty(), Optional.empty()));
+            Optional.empty(),
+            Optional.empty()));
     api.cluster.put(
         new Image(
             new ImageId("m-old"),

@@ -116,7 +116,8 @@ public final class FakeJournal {
         TestDigests.of(new SnapshotId(id)),
         Optional.empty(),
         true,
-        Optional.empty(), Optional.empty());
+        Optional.empty(),
+        Optional.empty());
   }
 
   public void sealed(String snapshot, int segment, long plainBytes) {

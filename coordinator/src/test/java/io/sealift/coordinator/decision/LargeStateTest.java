@@ -104,13 +104,15 @@ class LargeStateTest {
   @Test
   void aSegmentMakesFourJournalRecordsAndNoneOfThemStays() {
     cluster.agents(SOUTH, 1, 1);
+    int ofFirstCopy = recordsOfACopy(cluster.image(0));
     int ofOneSegment = recordsOfACopy(cluster.image(0));
     int ofFourSegments = recordsOfACopy(cluster.image(0, 1, 2, 3));
 
     // That it is handed out, that it is sealed, that its task is over, and that the manifest names
     // its file.
     assertThat(ofFourSegments - ofOneSegment).isEqualTo(3 * 4);
-    assertThat(ofOneSegment).isLessThan(30);
+    assertThat(ofFirstCopy).isLessThan(30);
+    assertThat(ofOneSegment - ofFirstCopy).as("the task that links").isEqualTo(2);
     assertThat(cluster.state.byPrefix(SealedSegment.KIND)).isEmpty();
   }
 

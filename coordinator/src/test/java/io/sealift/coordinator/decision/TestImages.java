@@ -67,7 +67,8 @@ public final class TestImages {
                 .orElse(TestDigests.of(id)),
             Optional.empty(),
             like.compressed(),
-            Optional.empty(), Optional.empty());
+            Optional.empty(),
+            Optional.empty());
     cluster.state.apply(twin.key(), twin);
     return twin.snapshotId();
   }

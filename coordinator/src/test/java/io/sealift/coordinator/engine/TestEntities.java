@@ -250,7 +250,8 @@ final class TestEntities {
         TestDigests.of(TARGET),
         Optional.empty(),
         true,
-        Optional.empty(), Optional.empty());
+        Optional.empty(),
+        Optional.empty());
   }
 
   private static CopyJob job(JobKind kind, JobState state) {

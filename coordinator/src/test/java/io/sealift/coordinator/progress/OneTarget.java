@@ -85,7 +85,8 @@ abstract class OneTarget {
         TestDigests.of(id),
         Optional.empty(),
         true,
-        Optional.empty(), Optional.empty());
+        Optional.empty(),
+        Optional.empty());
   }
 
   static TargetCopy target(TargetState targetState, boolean imported) {

@@ -117,7 +117,8 @@ class CopyEstimatorTest {
             TestDigests.of(disk),
             Optional.empty(),
             true,
-            Optional.empty(), Optional.empty());
+            Optional.empty(),
+            Optional.empty());
     state.apply(snapshot.key(), snapshot);
     TargetCopy target =
         new TargetCopy(

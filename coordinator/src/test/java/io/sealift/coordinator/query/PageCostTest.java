@@ -104,7 +104,8 @@ class PageCostTest {
             TestDigests.of(disk),
             Optional.empty(),
             true,
-            Optional.empty(), Optional.empty()));
+            Optional.empty(),
+            Optional.empty()));
     put(
         new Image(
             new ImageId("m-" + number),

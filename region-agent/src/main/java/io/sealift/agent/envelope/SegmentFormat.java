@@ -110,26 +110,25 @@ final class SegmentFormat {
 
   /** Returns the 64-byte header of a new file. */
   static byte[] header(SealContext context, int segment, boolean isOverlay) {
-    return header(context, segment, VERSION, isOverlay ? OVERLAY_FLAG : 0).array();
+    return header(context, segment, VERSION, isOverlay ? OVERLAY_FLAG : 0);
   }
 
   /** Returns the header that a file with this start must have. */
   static byte[] expectedHeader(SealContext context, int segment, byte[] start) {
-    if (!hasOneKey(start)) {
-      return header(context, segment, isOverlay(start));
-    }
-    ByteBuffer header = header(context, segment, ONE_KEY_VERSION, 0);
-    putSealId(header, context.sealId());
-    return header.array();
+    return hasOneKey(start) ? header(context, segment, ONE_KEY_VERSION, 0) : header(context, segment, isOverlay(start));
   }
 
-  private static ByteBuffer header(SealContext context, int segment, byte version, int flags) {
+  private static byte[] header(SealContext context, int segment, byte version, int flags) {
     ByteBuffer out = ByteBuffer.allocate(HEADER_LENGTH);
     out.putInt(MAGIC).put(version).put(SUITE_AES_256_GCM_HKDF_SHA256).putShort((short) flags);
     out.putInt(context.geometry().blockSizeBytes());
     out.putInt(segment);
     out.putInt(context.geometry().blocksIn(segment));
-    return out.putInt(0);
+    out.putInt(0);
+ if (version == ONE_KEY_VERSION) {
+ putSealId(out, context.sealId());
+ }
+ return out.array();
   }
 
   static void putSealId(ByteBuffer out, SealId sealId) {

@@ -66,16 +66,11 @@ public record RepairDecider(DecisionContext context) implements Decider {
   }
 
   private boolean awaitsRelative(Snapshot damaged) {
-    SharedFiles sharedFiles = new SharedFiles(state());
-    return state()
-        .references()
-        .targetsIn(damaged.region())
-        .filter(target -> !(target.state() instanceof TargetState.Paused))
-        .flatMap(target -> state().snapshot(target.snapshots().getFirst()).stream())
-        .flatMap(copy -> state().references().replacedBy(copy).stream())
-        .anyMatch(other ->
-            (damaged.usesOlderFiles() || other.usesOlderFiles())
-                && sharedFiles.areRelated(damaged, other));
+    return new SharedFiles(state())
+        .samePosition(damaged)
+        .filter(other -> damaged.usesOlderFiles() || other.usesOlderFiles())
+        .flatMap(other -> Repair.runningTarget(state(), other).stream())
+        .anyMatch(target -> !(target.state() instanceof TargetState.Paused));
   }
 
   /** Starts a repair without another region, if a relative was repaired since the last try. */

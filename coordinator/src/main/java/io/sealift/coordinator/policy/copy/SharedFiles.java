@@ -169,7 +169,7 @@ public record SharedFiles(ClusterState state) {
   }
 
   /** Returns the same disk of the name's other images in the region, the newest version first. */
-  private Stream<Snapshot> samePosition(Snapshot snapshot) {
+  public Stream<Snapshot> samePosition(Snapshot snapshot) {
     int position =
         imagesOf(snapshot)
             .findFirst()
@@ -182,7 +182,7 @@ public record SharedFiles(ClusterState state) {
   }
 
   /** Whether both are disks of one account's name in one region, or one is the other's repair. */
-  public boolean areRelated(Snapshot one, Snapshot other) {
+  private boolean areRelated(Snapshot one, Snapshot other) {
     return one.region().equals(other.region())
         && one.account().equals(other.account())
         && (original(one).equals(original(other))
