@@ -57,6 +57,16 @@ final class TestMessages {
       new PreparedSnapshot(SNAPSHOT, SEAL, new WrappedKey(KEY, 1, "d3JhcHBlZA=="));
   private static final SegmentReceipt RECEIPT =
       new SegmentReceipt(1, ATTEMPT, 72, 37_748_736, 37_756_928, "ab".repeat(32));
+  private static final SegmentReceipt LINKED =
+      new SegmentReceipt(
+          1,
+          ATTEMPT,
+          72,
+          37_748_736,
+          37_756_928,
+          "ab".repeat(32),
+          Optional.of(new SegmentReceipt.Overlay(531_104, new AttemptId("a-70"), 37_756_928)),
+          Optional.of(new KeyMask("A".repeat(42) + "E=")));
   private static final CommittedSnapshot COMMITTED =
       new CommittedSnapshot(SNAPSHOT, "cd".repeat(32), "40", 37_748_736, 37_757_728);
   private static final KeyDescription DESCRIBED =
@@ -102,6 +112,17 @@ final class TestMessages {
                         new SegmentToCommit(0, new AttemptId("a-76"), Optional.empty()),
                         new SegmentToCommit(1, ATTEMPT, Optional.empty())),
                     new SerializedCatalogEntry("{}")))),
+        new TaskMessage.LinkSegments(
+            HEAD,
+            List.of(
+                new TaskMessage.DiskToLink(
+                    PLAN,
+                    PREPARED,
+                    "cd".repeat(32),
+                    "k.pull.s",
+                    "k.grant.s",
+                    Optional.of(new SnapshotId("s-older")),
+                    Optional.of(FileSharing.AT_ONCE)))),
         new TaskMessage.DeleteSnapshots(HEAD, List.of(SNAPSHOT), List.of()),
         new TaskMessage.VerifySnapshots(
             HEAD, List.of(SnapshotVerificationRange.of(COMMITTED, DIGEST)), Optional.of(50L << 20)),
@@ -137,6 +158,8 @@ final class TestMessages {
             RECEIPT,
             4096,
             Optional.of(new StageTimes(1, 2, 3, 4, 5, 0, 6, 7, 8, 9))),
+        new ReportMessage.SegmentsLinked(HEAD, ATTEMPT, AGENT, SNAPSHOT, List.of(LINKED)),
+        new ReportMessage.LinkingEnded(HEAD, ATTEMPT, AGENT),
         new ReportMessage.TargetCommitted(HEAD, ATTEMPT, AGENT, List.of(COMMITTED)),
         new ReportMessage.SnapshotsDeleted(HEAD, ATTEMPT, AGENT, List.of(SNAPSHOT)),
         new ReportMessage.SnapshotsVerified(

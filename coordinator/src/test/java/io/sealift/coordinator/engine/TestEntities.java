@@ -48,6 +48,7 @@ import io.sealift.protocol.api.Refusal;
 import io.sealift.protocol.api.RefusalReason;
 import io.sealift.protocol.message.CommittedSnapshot;
 import io.sealift.protocol.message.KeyDescription;
+import io.sealift.protocol.message.KeyMask;
 import io.sealift.protocol.message.KeyRotation;
 import io.sealift.protocol.message.KeyState;
 import io.sealift.protocol.message.PreparedSnapshot;
@@ -94,6 +95,8 @@ final class TestEntities {
     all.put("image-imported", image(Optional.empty(), Optional.empty()));
     all.put("snapshot", snapshot(true));
     all.put("snapshot-imported", snapshot(false));
+    all.put("snapshot-linked", linkedSnapshot());
+    all.put("segment-linked", linkedSegment());
     all.put(
         "segment",
         new SealedSegment(
@@ -252,6 +255,29 @@ final class TestEntities {
         true,
         Optional.empty(),
         Optional.empty());
+  }
+
+  private static Snapshot linkedSnapshot() {
+    Snapshot alone = snapshot(true);
+    return alone
+        .withCommitted(alone.committed().map(files -> files.adding(8192)))
+        .withCheckedAt(Optional.of(AT));
+  }
+
+  private static SealedSegment linkedSegment() {
+    return new SealedSegment(
+        TARGET,
+        new SegmentReceipt(
+            3,
+            new AttemptId("a-2"),
+            2,
+            1 << 20,
+            (1 << 20) + 4096,
+            "ab".repeat(32),
+            Optional.of(
+                new SegmentReceipt.Overlay(1 << 19, new AttemptId("a-1"), (1 << 20) + 4096)),
+            Optional.of(new KeyMask("A".repeat(42) + "E="))),
+        0);
   }
 
   private static CopyJob job(JobKind kind, JobState state) {

@@ -23,6 +23,7 @@ final class TestTasks {
   static Map<String, AgentTask> all() {
     Map<String, AgentTask> all = new LinkedHashMap<>();
     all.put("task-prepare", task(new AgentTask.Prepare()));
+    all.put("task-link", task(new AgentTask.Link()));
     all.put("task-segment", task(new AgentTask.Segment(TARGET, 3)));
     all.put("task-commit", task(new AgentTask.Commit()));
     all.put("task-delete", task(new AgentTask.Delete(List.of(TARGET))));

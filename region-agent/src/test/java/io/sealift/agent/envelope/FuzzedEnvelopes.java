@@ -8,10 +8,13 @@ import io.sealift.blocks.disk.DiskHashes;
 import io.sealift.model.AttemptId;
 import io.sealift.model.SealId;
 import io.sealift.model.SnapshotGeometry;
+import io.sealift.protocol.message.SegmentReceipt;
 import io.sealift.security.cipher.BlockHash;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.BitSet;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -41,18 +44,25 @@ public final class FuzzedEnvelopes {
     return manifest.openHashes(KEY);
   }
 
-  /** Opens a segment's file, and all its blocks. */
+  /** Opens a segment's file, or an overlay that its base follows, and all its blocks. */
   public static SegmentHead segment(byte[] file) throws EnvelopeException, TamperedBlockException {
+    int headLength = SegmentDecryptor.headLength(SHAPE, 0, Arrays.copyOf(file, HEAD_BYTES));
     try (SegmentDecryptor decryptor =
-        new SegmentDecryptor(KEY, GOLDEN, 0, Arrays.copyOf(file, HEAD_BYTES), Optional.empty())) {
+        new SegmentDecryptor(KEY, GOLDEN, 0, Arrays.copyOf(file, headLength), Optional.empty())) {
       SegmentHead head = decryptor.head();
-      byte[] whole = Arrays.copyOf(file, (int) head.fileLength());
+      byte[] whole = Arrays.copyOf(file, (int) end(head));
       for (int block : head.hashes().blocks().numbers()) {
         byte[] sealed = Arrays.copyOfRange(whole, (int) head.offset(block), whole.length);
         assertThat(decryptor.open(block, sealed, new byte[SHAPE.blockSizeBytes()])).isPositive();
       }
       return head;
     }
+  }
+
+  private static long end(SegmentHead head) {
+    return head.receipt(new AttemptId("a-1")).files().stream()
+        .mapToLong(SegmentReceipt.File::bytes)
+        .sum();
   }
 
   public static byte[] validSegmentTable() {
@@ -68,6 +78,38 @@ public final class FuzzedEnvelopes {
         .allMatch(range -> range.first() >= HEAD_BYTES && range.end() <= head.fileLength());
     assertThat(head.receipt(new AttemptId("a-1")).storedBytes())
         .isLessThanOrEqualTo(HEAD_BYTES + SHAPE.sizeBytes());
+    return head;
+  }
+
+  public static byte[] validOverlayTable() {
+    ByteBuffer table = ByteBuffer.allocate(SegmentFormat.tableLength(BLOCKS, true));
+    return table
+        .put(validSegmentTable())
+        .putLong(HEAD_BYTES)
+        .put(
+            SegmentFormat.baseEntryOffset(BLOCKS, BLOCKS),
+            "a-base".getBytes(StandardCharsets.US_ASCII))
+        .putLong(table.capacity() - Long.BYTES, HEAD_BYTES + 4096)
+        .array();
+  }
+
+  /** In an accepted table, each frame is inside the file that the table names for it. */
+  public static SegmentHead overlayTable(byte[] input) throws EnvelopeException {
+    byte[] start =
+        Arrays.copyOf(
+            SegmentFormat.header(GOLDEN, 0, true), SegmentFormat.headLength(BLOCKS, true));
+    SegmentHead head =
+        new SegmentHead(
+            SHAPE, 0, start, Arrays.copyOf(input, SegmentFormat.tableLength(BLOCKS, true)));
+    for (int block : head.hashes().blocks().numbers()) {
+      boolean isInBase = head.isInBase(block);
+      assertThat(head.offset(block))
+          .isBetween(
+              isInBase ? head.fileLength() : start.length,
+              (isInBase ? end(head) : head.fileLength()) - head.storedLength(block));
+    }
+    assertThat(head.rangesOf(head.hashes().blocks().toBitSet()))
+        .isSortedAccordingTo(Comparator.comparingLong(range -> range.first()));
     return head;
   }
 

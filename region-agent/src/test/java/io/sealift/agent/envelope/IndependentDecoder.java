@@ -11,6 +11,8 @@ import java.security.MessageDigest;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.HexFormat;
+import java.util.Map;
+import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import javax.crypto.Cipher;
@@ -38,70 +40,136 @@ final class IndependentDecoder {
     this.segmentSize = segmentSize;
   }
 
-  /** The plain bytes of every sealed block, by its number in the segment. */
+  /** The plain bytes of every sealed block of a file that its own snapshot has written whole. */
   SortedMap<Integer, byte[]> decodeSegment(int segment, byte[] file)
       throws GeneralSecurityException {
-    ByteBuffer view = ByteBuffer.wrap(file);
-    require(new String(file, 0, 4, StandardCharsets.US_ASCII).equals("SLSG"), "magic");
-    require(file[4] == 2 && file[5] == 1 && view.getShort(6) == 0, "version, suite, flags");
-    require(
-        view.getInt(8) == blockSize && view.getInt(12) == segment && view.getInt(20) == 0,
-        "header");
-    int n = view.getInt(16);
-    require(Arrays.equals(Arrays.copyOfRange(file, 24, 64), paddedSealId()), "seal id");
-    byte[] salt = Arrays.copyOfRange(file, 64, 96);
-    byte[] info = join(context(), ByteBuffer.allocate(4).putInt(segment).array());
-    byte[] commitment = hkdf(salt, join(ascii("sealift/1/commitment"), info));
-    require(Arrays.equals(commitment, Arrays.copyOfRange(file, 96, 128)), "commitment");
-    SecretKeySpec key =
-        new SecretKeySpec(hkdf(salt, join(ascii("sealift/1/segment"), info)), "AES");
+    return decodeSegment(segment, file, new byte[0], new byte[32]);
+  }
 
-    int tableEnd = 128 + 52 * n;
-    byte[] cut =
-        ByteBuffer.allocate(24).putLong(size).putLong(blockCount()).putLong(segmentSize).array();
-    int at = tableEnd + 16;
-    byte[] table =
-        gcmOpen(
-            key,
-            nonce(1, 0),
-            join(Arrays.copyOf(file, 128), cut),
-            Arrays.copyOfRange(file, 128, at));
-    long plainBytes = 0;
+  /** The same for a segment of a manifest, with its snapshot's files by their names. */
+  SortedMap<Integer, byte[]> decodeSegment(JsonNode receipt, Map<String, byte[]> files)
+      throws GeneralSecurityException {
+    int segment = receipt.get("segment").intValue();
+    byte[] file = file(files, segment, receipt.get("attempt"));
+    require(digest(file).equals(receipt.get("digest").textValue()), "digest");
+    byte[] base = new byte[0];
+    if (receipt.has("overlay")) {
+      base = file(files, segment, receipt.at("/overlay/base"));
+      require(file.length == receipt.at("/overlay/bytes").longValue(), "length of the overlay");
+      require(base.length == receipt.at("/overlay/baseBytes").longValue(), "length of the base");
+    }
+    byte[] mask =
+        receipt.has("keyMask")
+            ? Base64.getDecoder().decode(receipt.get("keyMask").textValue())
+            : new byte[32];
+    return decodeSegment(segment, file, base, mask);
+  }
+
+  private SortedMap<Integer, byte[]> decodeSegment(
+      int segment, byte[] file, byte[] base, byte[] mask) throws GeneralSecurityException {
+    requireHeader(segment, file);
+    boolean isFormat2 = file[4] == 2;
+    int n = ByteBuffer.wrap(file).getInt(16);
+    byte[] fileKey = fileKey(segment, file, mask);
+    ByteBuffer table =
+        ByteBuffer.wrap(
+            gcmOpen(
+                isFormat2 ? fileKey : hmac(fileKey, ascii("head")),
+                nonce(1, 0),
+                join(Arrays.copyOf(file, 128), isFormat2 ? geometry() : new byte[0]),
+                Arrays.copyOfRange(file, 128, headLength(file))));
+    require(!isOverlay(file) || table.getLong(92 * n + 40) == base.length, "base file");
+    int at = headLength(file);
+    long ownPlainBytes = 0;
     SortedMap<Integer, byte[]> blocks = new TreeMap<>();
     for (int block = 0; block < n; block++) {
-      int entry = 52 * block;
-      int length = ByteBuffer.wrap(table).getInt(entry);
+      int length = table.getInt(52 * block);
       if (length == 0) {
         continue;
       }
       long onDisk = segment * (segmentSize / blockSize) + block;
-      byte[] place = ByteBuffer.allocate(12).putLong(onDisk).putInt(length).array();
-      byte[] data = join(join(Arrays.copyOf(file, 64), place), cut);
-      byte[] sealed =
-          join(
-              Arrays.copyOfRange(file, at, at + length),
-              Arrays.copyOfRange(table, entry + 4, entry + 20));
-      byte[] frame = gcmOpen(key, nonce(0, onDisk), data, sealed);
       int plainLength = (int) Math.min(blockSize, size - onDisk * blockSize);
-      byte[] plain = Arrays.copyOf(frame, plainLength);
-      require(
-          length == plainLength || BlockCompression.decompress(frame, length, plain, plainLength),
-          "zstd");
-      byte[] hash = MessageDigest.getInstance("SHA-256").digest(plain);
-      require(Arrays.equals(hash, Arrays.copyOfRange(table, entry + 20, entry + 52)), "hash");
-      blocks.put(block, plain);
-      at += length;
-      plainBytes += plainLength;
+      byte[] tag = slice(table.array(), 52 * block + 4, 16);
+      int offsetInBase = isOverlay(file) ? (int) table.getLong(52 * n + 40 * block) : 0;
+      byte[] frame;
+      if (offsetInBase == 0) {
+        byte[] key = isFormat2 ? fileKey : hmac(fileKey, ascii("frame " + block));
+        byte[] place = ByteBuffer.allocate(12).putLong(onDisk).putInt(length).array();
+        byte[] data =
+            isFormat2 ? join(join(Arrays.copyOf(file, 64), place), geometry()) : new byte[0];
+        frame = gcmOpen(key, nonce(0, onDisk), data, join(slice(file, at, length), tag));
+        at += length;
+        ownPlainBytes += plainLength;
+      } else {
+        byte[] key = slice(table.array(), 52 * n + 40 * block + 8, 32);
+        byte[] sealed = join(slice(base, offsetInBase, length), tag);
+        frame = gcmOpen(key, nonce(0, onDisk), new byte[0], sealed);
+      }
+      blocks.put(block, plain(frame, plainLength, slice(table.array(), 52 * block + 20, 32)));
     }
-    long padded = (at - tableEnd - 16L + blockSize - 1) / blockSize * blockSize;
-    require(tableEnd + 16 + Math.min(padded, plainBytes) == file.length, "length");
+    long padded = Math.ceilDiv(at - headLength(file), blockSize) * (long) blockSize;
+    require(headLength(file) + Math.min(padded, ownPlainBytes) == file.length, "length");
     return blocks;
+  }
+
+  private static byte[] file(Map<String, byte[]> files, int segment, JsonNode attempt) {
+    return Objects.requireNonNull(files.get("%08d-%s.seg".formatted(segment, attempt.textValue())));
+  }
+
+  private void requireHeader(int segment, byte[] file) {
+    ByteBuffer view = ByteBuffer.wrap(file);
+    require(new String(file, 0, 4, StandardCharsets.US_ASCII).equals("SLSG"), "magic");
+    require((file[4] == 2 || file[4] == 3) && file[5] == 1, "version, suite");
+    require(view.getShort(6) == 0 || (file[4] == 3 && isOverlay(file)), "flags");
+    require(
+        view.getInt(8) == blockSize && view.getInt(12) == segment && view.getInt(20) == 0,
+        "header");
+    require(
+        Arrays.equals(slice(file, 24, 40), file[4] == 2 ? paddedSealId() : new byte[40]),
+        "seal id");
+  }
+
+  /** The file's key, after its commitment was checked. */
+  private byte[] fileKey(int segment, byte[] file, byte[] mask) throws GeneralSecurityException {
+    byte[] key = derive(file[4] == 2 ? "sealift/1/segment" : "sealift/3/segment", segment, file);
+    byte[] fileKey = xor(key, mask);
+    byte[] commitment =
+        file[4] == 2
+            ? derive("sealift/1/commitment", segment, file)
+            : hmac(fileKey, ascii("commitment"));
+    require(Arrays.equals(commitment, slice(file, 96, 32)), "commitment");
+    return fileKey;
+  }
+
+  /** What the data key gives for this label and for the file's salt. */
+  byte[] derive(String label, int segment, byte[] file) throws GeneralSecurityException {
+    byte[] info = join(context(), ByteBuffer.allocate(4).putInt(segment).array());
+    return hkdf(slice(file, 64, 32), join(ascii(label), info));
+  }
+
+  private static byte[] plain(byte[] frame, int plainLength, byte[] hash)
+      throws GeneralSecurityException {
+    byte[] plain = Arrays.copyOf(frame, plainLength);
+    require(
+        frame.length == plainLength
+            || BlockCompression.decompress(frame, frame.length, plain, plainLength),
+        "zstd");
+    require(Arrays.equals(MessageDigest.getInstance("SHA-256").digest(plain), hash), "hash");
+    return plain;
+  }
+
+  private static boolean isOverlay(byte[] file) {
+    return ByteBuffer.wrap(file).getShort(6) == 1;
+  }
+
+  static int headLength(byte[] file) {
+    int n = ByteBuffer.wrap(file).getInt(16);
+    return 144 + (isOverlay(file) ? 92 * n + 48 : 52 * n);
   }
 
   /** The digest that receipts and manifests name a segment by. */
   static String digest(byte[] file) throws GeneralSecurityException {
-    int n = ByteBuffer.wrap(file).getInt(16);
-    byte[] covered = Arrays.copyOf(file, 144 + 52 * n);
+    byte[] covered = Arrays.copyOf(file, headLength(file));
     return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(covered));
   }
 
@@ -118,13 +186,13 @@ final class IndependentDecoder {
     return new ObjectMapper().readTree(body);
   }
 
-  private long blockCount() {
-    return (size + blockSize - 1) / blockSize;
+  private byte[] geometry() {
+    long blockCount = Math.ceilDiv(size, blockSize);
+    return ByteBuffer.allocate(24).putLong(size).putLong(blockCount).putLong(segmentSize).array();
   }
 
   private byte[] context() {
-    ByteBuffer context = ByteBuffer.allocate(40 + 4 + 24).put(paddedSealId()).putInt(blockSize);
-    return context.putLong(size).putLong(blockCount()).putLong(segmentSize).array();
+    return ByteBuffer.allocate(68).put(paddedSealId()).putInt(blockSize).put(geometry()).array();
   }
 
   private byte[] paddedSealId() {
@@ -135,26 +203,39 @@ final class IndependentDecoder {
     return hmac(hmac(salt, dataKey), join(info, new byte[] {1}));
   }
 
-  private static byte[] hmac(byte[] key, byte[] message) throws GeneralSecurityException {
+  static byte[] hmac(byte[] key, byte[] message) throws GeneralSecurityException {
     Mac mac = Mac.getInstance("HmacSHA256");
     mac.init(new SecretKeySpec(key, "HmacSHA256"));
     return mac.doFinal(message);
   }
 
-  private static byte[] nonce(int kind, long number) {
+  static byte[] nonce(int kind, long number) {
     return ByteBuffer.allocate(12).putInt(kind).putLong(number).array();
   }
 
-  private static byte[] gcmOpen(SecretKeySpec key, byte[] nonce, byte[] data, byte[] sealed)
+  static byte[] gcmOpen(byte[] key, byte[] nonce, byte[] data, byte[] sealed)
       throws GeneralSecurityException {
     Cipher cipher = Cipher.getInstance("AES/GCM/NoPadding");
-    cipher.init(Cipher.DECRYPT_MODE, key, new GCMParameterSpec(128, nonce));
+    cipher.init(
+        Cipher.DECRYPT_MODE, new SecretKeySpec(key, "AES"), new GCMParameterSpec(128, nonce));
     cipher.updateAAD(data);
     return cipher.doFinal(sealed);
   }
 
-  private static byte[] ascii(String text) {
+  static byte[] ascii(String text) {
     return text.getBytes(StandardCharsets.US_ASCII);
+  }
+
+  static byte[] slice(byte[] bytes, int offset, int length) {
+    return Arrays.copyOfRange(bytes, offset, offset + length);
+  }
+
+  static byte[] xor(byte[] one, byte[] other) {
+    byte[] result = one.clone();
+    for (int i = 0; i < result.length; i++) {
+      result[i] ^= other[i];
+    }
+    return result;
   }
 
   private static byte[] join(byte[] first, byte[] second) {
@@ -173,7 +254,7 @@ final class IndependentDecoder {
   byte[] decodeField(JsonNode body, String field) throws GeneralSecurityException {
     byte[] sealed = Base64.getDecoder().decode(body.get(field).textValue());
     byte[] info = ascii("sealift/1/message" + field + "/" + body.get("snapshotId").textValue());
-    SecretKeySpec key = new SecretKeySpec(hkdf(Arrays.copyOf(sealed, 32), info), "AES");
+    byte[] key = hkdf(Arrays.copyOf(sealed, 32), info);
     return gcmOpen(key, new byte[12], info, Arrays.copyOfRange(sealed, 32, sealed.length));
   }
 }

@@ -15,12 +15,14 @@ import io.sealift.model.KeyId;
 import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotGeometry;
 import io.sealift.model.SnapshotId;
+import io.sealift.protocol.message.KeyMask;
 import io.sealift.protocol.message.SegmentReceipt;
 import io.sealift.protocol.message.WrappedKey;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -130,7 +132,11 @@ class ManifestTest {
               geometry.blocksIn(segment),
               plain,
               plain + SegmentEncryptor.headLength(geometry, segment),
-              "0123456789abcdef".repeat(4)));
+              "0123456789abcdef".repeat(4),
+              Optional.of(
+                  new SegmentReceipt.Overlay(
+                      plain / 2, new AttemptId("a-98765432109876543210"), plain)),
+              Optional.of(KeyMask.between(salt(1), salt(2)))));
     }
     Manifest manifest =
         new Manifest(

@@ -31,8 +31,7 @@ final class SealedSegments {
   @SuppressWarnings("ArrayRecordComponent") // Files are compared by their bytes, never as records.
   record SealedFile(byte[] bytes, SegmentReceipt receipt) {
     byte[] head() {
-      return Arrays.copyOf(
-          bytes, SegmentFormat.headLength(ByteBuffer.wrap(bytes).getInt(16), false));
+      return Arrays.copyOf(bytes, IndependentDecoder.headLength(bytes));
     }
   }
 
@@ -93,7 +92,7 @@ final class SealedSegments {
       body.writeBytes(sealed);
     });
     SegmentEncryptor.HeadAndPadding ends = encryptor.finish(new AttemptId("a-1"));
-    ByteBuffer file = ByteBuffer.allocate((int) ends.receipt().storedBytes());
+    ByteBuffer file = ByteBuffer.allocate((int) ends.receipt().file().bytes());
     return new SealedFile(
         file.put(ends.head()).put(body.toByteArray()).put(ends.padding()).array(), ends.receipt());
   }
@@ -118,5 +117,10 @@ final class SealedSegments {
   static byte[] frame(SegmentHead head, int block, byte[] file) {
     int start = (int) head.offset(block);
     return Arrays.copyOfRange(file, start, start + head.storedLength(block));
+  }
+
+  /** Returns an overlay and its base as readers count their offsets. */
+  static byte[] joined(byte[] overlay, byte[] base) {
+    return ByteBuffer.allocate(overlay.length + base.length).put(overlay).put(base).array();
   }
 }

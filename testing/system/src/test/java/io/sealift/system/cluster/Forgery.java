@@ -20,7 +20,6 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -43,14 +42,19 @@ enum Forgery {
 
   private static final byte[] MARK = "BACKDOOR".getBytes(StandardCharsets.US_ASCII);
 
-  /** A decrypted segment file. Its blocks must be random, so that none is compressed. */
+  /** A decrypted segment. Its blocks must be random, so that none is compressed. */
   record Opened(BlockHashes hashes, Map<Integer, byte[]> blocks) {
-    static Opened read(Path file, DataKey key, SealContext context, int segment)
+    static Opened read(
+        SnapshotFiles files, DataKey key, SealContext context, SegmentReceipt receipt)
         throws IOException, FailureException {
-      byte[] bytes = Files.readAllBytes(file);
-      byte[] start = Arrays.copyOf(bytes, SegmentEncryptor.headLength(context.geometry(), segment));
+      ByteArrayOutputStream joined = new ByteArrayOutputStream();
+      for (SegmentReceipt.File file : receipt.files()) {
+        Files.copy(files.path(file), joined);
+      }
+      byte[] bytes = joined.toByteArray();
+      byte[] start = Arrays.copyOf(bytes, SegmentDecryptor.headLength(context.geometry(), receipt));
       try (SegmentDecryptor decryptor =
-          new SegmentDecryptor(key, context, segment, start, Optional.empty())) {
+          new SegmentDecryptor(key, context, receipt.segment(), start, receipt.keyMask())) {
         SegmentHead head = decryptor.head();
         Map<Integer, byte[]> blocks = new TreeMap<>();
         for (int block : head.hashes().blocks().numbers()) {
@@ -70,9 +74,7 @@ enum Forgery {
     List<SegmentReceipt> receipts = new ArrayList<>();
     List<DiskHashes.Segment> forged = new ArrayList<>();
     for (SegmentReceipt receipt : genuine.segments()) {
-      Path file =
-          files.directory().resolve("%08d-%s.seg".formatted(receipt.segment(), receipt.attempt()));
-      SegmentHead head = rewrite(file, key, genuine.context(), receipt);
+      SegmentHead head = rewrite(files, key, genuine.context(), receipt);
       receipts.add(head.receipt(receipt.attempt()));
       forged.add(DiskHashes.Segment.of(head.hashes()));
     }
@@ -98,10 +100,15 @@ enum Forgery {
     return manifest.committedAs(encoded, true);
   }
 
-  private SegmentHead rewrite(Path file, DataKey key, SealContext context, SegmentReceipt receipt)
+  private SegmentHead rewrite(
+      SnapshotFiles files, DataKey key, SealContext context, SegmentReceipt receipt)
       throws IOException, FailureException {
     int segment = receipt.segment();
-    Opened genuine = Opened.read(file, key, context, segment);
+    Opened genuine = Opened.read(files, key, context, receipt);
+    // A write into a shared file would change other snapshots, too.
+    for (SegmentReceipt.File file : receipt.files()) {
+      Files.delete(files.path(file));
+    }
     Map<Integer, byte[]> blocks = genuine.blocks();
     BlockHashes hashes = genuine.hashes();
     ByteArrayOutputStream forged = new ByteArrayOutputStream();
@@ -113,7 +120,7 @@ enum Forgery {
         this == BLOCKS ? hashes : new BlockHashes(hashes.blocks(), forged.toByteArray());
     try (SegmentEncryptor encryptor =
             new SegmentEncryptor(key, context, table, Salts.generate(), Optional.empty());
-        OutputStream output = Files.newOutputStream(file)) {
+        OutputStream output = Files.newOutputStream(files.path(receipt.file()))) {
       ByteArrayOutputStream frames = new ByteArrayOutputStream();
       blocks.forEach((block, plain) -> {
         byte[] sealed = new byte[plain.length];

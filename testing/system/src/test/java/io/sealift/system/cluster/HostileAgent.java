@@ -127,13 +127,13 @@ final class HostileAgent {
     return id.value();
   }
 
-  /** Returns the plain bytes of a snapshot's first file. Only their GCM tags are checked. */
+  /** Returns the plain bytes of a snapshot's first segment. Only their GCM tags are checked. */
   byte[] blocks(String holder, String snapshot) throws IOException, FailureException {
     SnapshotFiles files = cluster.files(holder, snapshot);
     Manifest manifest = files.manifest();
     ByteArrayOutputStream plain = new ByteArrayOutputStream();
     try (DataKey key = keys(holder).unwrap(manifest.wrappedKey(), EncryptionContext.of(manifest))) {
-      Forgery.Opened.read(files.firstSegment(), key, manifest.context(), 0)
+      Forgery.Opened.read(files, key, manifest.context(), manifest.segments().getFirst())
           .blocks()
           .values()
           .forEach(plain::writeBytes);

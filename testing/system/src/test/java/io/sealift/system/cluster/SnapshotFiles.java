@@ -3,6 +3,7 @@ package io.sealift.system.cluster;
 import io.sealift.agent.envelope.EnvelopeException;
 import io.sealift.agent.envelope.Manifest;
 import io.sealift.agent.envelope.ManifestCodec;
+import io.sealift.protocol.message.SegmentReceipt;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -27,7 +28,11 @@ public record SnapshotFiles(Path directory) {
     return ManifestCodec.parse(Files.readAllBytes(directory.resolve("manifest.json"))).claims();
   }
 
-  /** The file of the first segment that holds data. */
+  Path path(SegmentReceipt.File file) {
+    return directory.resolve("%08d-%s.seg".formatted(file.name().segment(), file.name().attempt()));
+  }
+
+  /** The file of the first segment that holds data, in a snapshot without overlays. */
   Path firstSegment() {
     return directory.resolve(segments().keySet().iterator().next());
   }

@@ -27,7 +27,7 @@ class PromiseTest {
               "|",
               "sealift image (un)?share has lost --(with|to|from|account):value",
               ".* has lost \\+?(ignoredBy|consumerGroups|comparesDisks)(:.*)?",
-              "message .* has lost (readsPeers|limitsSending):boolean",
+              "message .* has lost (readsPeers|limitsSending|isRepair):boolean",
               "problem codes has lost \"SEND_LIMIT_IGNORED\""));
 
   static List<Recording> releases() throws IOException {

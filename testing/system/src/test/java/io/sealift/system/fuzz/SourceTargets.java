@@ -109,15 +109,19 @@ final class SourceTargets {
             input -> FuzzedSource.refusal(Seeds.text(input))),
         FuzzTarget.of(
             "manifest",
-            () -> List.of(Seeds.bytes(Seeds.goldenFile("manifest.v2.json"))),
+            () ->
+                List.of(
+                    Seeds.bytes(Seeds.goldenFile("manifest.v2.json")),
+                    Seeds.bytes(Seeds.goldenFile("manifest.v2-linked.json"))),
             FuzzedEnvelopes::manifest,
             EnvelopeException.class),
         FuzzTarget.of(
             "segment-file",
             () ->
                 List.of(
-                    HexFormat.of()
-                        .parseHex(Seeds.goldenFile("segment.v2.hex").replaceAll("\\s", ""))),
+                    goldenBytes("segment.v2.hex"),
+                    goldenBytes("segment.v3.hex"),
+                    goldenBytes("overlay.v3.hex", "segment.v3.hex")),
             FuzzedEnvelopes::segment,
             EnvelopeException.class,
             TamperedBlockException.class),
@@ -125,6 +129,11 @@ final class SourceTargets {
             "segment-table",
             () -> List.of(FuzzedEnvelopes.validSegmentTable()),
             FuzzedEnvelopes::segmentTable,
+            EnvelopeException.class),
+        FuzzTarget.of(
+            "overlay-table",
+            () -> List.of(FuzzedEnvelopes.validOverlayTable()),
+            FuzzedEnvelopes::overlayTable,
             EnvelopeException.class),
         FuzzTarget.of(
             "patch-table",
@@ -177,5 +186,13 @@ final class SourceTargets {
       }
       return head;
     }
+  }
+
+  private static byte[] goldenBytes(String... hexFiles) throws IOException {
+    StringBuilder hex = new StringBuilder();
+    for (String name : hexFiles) {
+      hex.append(Seeds.goldenFile(name).replaceAll("\\s", ""));
+    }
+    return HexFormat.of().parseHex(hex);
   }
 }
