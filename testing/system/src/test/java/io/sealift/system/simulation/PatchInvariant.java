@@ -1,6 +1,9 @@
 package io.sealift.system.simulation;
 
-import io.sealift.agent.envelope.SegmentEncryptor;
+import io.sealift.agent.envelope.EnvelopeException;
+import io.sealift.agent.envelope.Manifest;
+import io.sealift.agent.envelope.ManifestCodec;
+import io.sealift.agent.envelope.SegmentDecryptor;
 import io.sealift.agent.store.StoreLayout;
 import io.sealift.agent.transfer.BlockPortUrlPath;
 import io.sealift.model.KeyReference;
@@ -9,10 +12,13 @@ import io.sealift.model.TaskId;
 import io.sealift.net.kafka.Topics;
 import io.sealift.protocol.message.JsonMessageCodec;
 import io.sealift.protocol.message.MessageFormatException;
+import io.sealift.protocol.message.SourceSnapshot;
 import io.sealift.protocol.message.TaskMessage;
 import io.sealift.protocol.message.TransferMode;
 import io.sealift.system.simulation.network.SimulatedNetwork;
+import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -81,16 +87,30 @@ public final class PatchInvariant {
     TaskMessage.CopySegment task = plan.task();
     if (pull.path().kind() != BlockPortUrlPath.Kind.SEGMENTS) {
       patchRequests++;
-    } else if (pull.range().end()
-            > SegmentEncryptor.headLength(task.snapshot().geometry(), task.segment())
-        && isSound(task.base().orElseThrow(), plan)
-        && isSound(pull.path().snapshot(), plan)) {
+    } else if (isSound(task.base().orElseThrow(), plan)
+        && isSound(pull.path().snapshot(), plan)
+        && pull.range().end() > headLength(task)) {
       cluster
           .simulation()
           .fail(
               new AssertionError(
                   "%s fetches whole blocks instead of the patch of %s"
                       .formatted(pull.client(), task.head())));
+    }
+  }
+
+  /** The head of an overlay is longer than that of a file with all blocks. */
+  private int headLength(TaskMessage.CopySegment task) {
+    SourceSnapshot source = task.snapshot().source().orElseThrow();
+    Path directory = new SimulatedImages(cluster).directory(source.region(), source.snapshotId());
+    try {
+      Manifest manifest =
+          ManifestCodec.parse(Files.readAllBytes(directory.resolve(StoreLayout.MANIFEST_FILE)))
+              .claims();
+      return SegmentDecryptor.headLength(
+          manifest.geometry(), manifest.segment(task.segment()).orElseThrow());
+    } catch (IOException | EnvelopeException e) {
+      throw new AssertionError(e);
     }
   }
 

@@ -16,6 +16,7 @@ import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.ImageId;
 import io.sealift.model.SnapshotId;
 import io.sealift.protocol.api.JobState;
+import io.sealift.protocol.message.SegmentReceipt;
 import io.sealift.protocol.message.SnapshotVerificationRange;
 import io.sealift.system.simulation.runtime.Simulation;
 import java.time.Duration;
@@ -87,10 +88,9 @@ final class BitRot {
             .toList();
     if (!intact.isEmpty()) {
       Snapshot victim = simulation.pick(intact);
-      simulation.note("a bit flips in " + victim.snapshotId());
       SiteFiles files = cluster.files(victim.region());
-      files.damage(victim, simulation.pick(files.manifest(victim.snapshotId()).segments()));
-      cluster.model.audit.rotten.add(victim.snapshotId());
+      SegmentReceipt segment = simulation.pick(files.manifest(victim.snapshotId()).segments());
+      cluster.model.audit.flipped(victim.region(), files.damageFrame(victim, segment));
     }
   }
 

@@ -55,8 +55,8 @@ final class OlderVersionReads {
       return Result.UNUSABLE_KEY;
     }
     return Objects.equals(
-            cluster.model.disk(base.snapshotId()).marks().get(segment),
-            cluster.model.disk(copy.snapshotId()).marks().get(segment))
+            cluster.model.disk(base.snapshotId()).marksIn(segment),
+            cluster.model.disk(copy.snapshotId()).marksIn(segment))
         ? Result.EQUAL
         : Result.CHANGED;
   }

@@ -301,6 +301,11 @@ final class ReferenceModel {
 
   /** Returns the work that is not done yet. */
   List<String> unfinished() {
+    return Stream.concat(openWork().stream(), audit.strays().stream()).toList();
+  }
+
+  /** Returns the work that the journal or a user waits for. */
+  List<String> openWork() {
     List<String> problems = new ArrayList<>();
     view.openWork().openTargets().forEach(target -> problems.add("R2: " + target));
     view.all(AgentTask.class, AgentTask.KIND).forEach(task -> problems.add(task.toString()));
@@ -310,7 +315,7 @@ final class ReferenceModel {
         .filter(operation -> operation.state() == OperationState.RUNNING)
         .forEach(operation -> problems.add(operation.toString()));
     problems.addAll(cluster.requests.unanswered());
-    problems.addAll(audit.strays());
+
     return problems;
   }
 
@@ -326,6 +331,7 @@ final class ReferenceModel {
                 image));
     all(CopyJob.class, CopyJob.KIND).forEach(this::checkJob);
     audit.requireOwnKeys(prepared);
+    audit.requireSharingWithinKeys();
   }
 
   /** Returns the entities of a kind, except for the images that no user touches. */
@@ -352,7 +358,11 @@ final class ReferenceModel {
 
   /** Draws a disk for an import. */
   ImportRequest.Disk newDisk(int largePercent) {
-    UserDisk disk = UserDisk.draw(cluster.simulation, largePercent);
+    return describe(UserDisk.draw(cluster.simulation, largePercent));
+  }
+
+  /** Describes a disk for an import, and remembers its content. */
+  ImportRequest.Disk describe(UserDisk disk) {
     DiskDigest digest = disk.digest();
     disks.put(digest, disk);
     return new ImportRequest.Disk(disk.sizeBytes(), digest);

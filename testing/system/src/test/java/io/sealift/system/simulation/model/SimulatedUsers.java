@@ -178,7 +178,8 @@ final class SimulatedUsers {
             new ImportRequest(
                 token(),
                 region.value(),
-                "image" + number,
+                // Versions of one name share the files of their equal segments.
+                "image" + (simulation.chance(50) ? number : number % 2),
                 Optional.empty(),
                 disks,
                 Optional.empty(),

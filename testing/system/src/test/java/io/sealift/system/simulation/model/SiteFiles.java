@@ -8,7 +8,7 @@ import io.sealift.agent.envelope.Manifest;
 import io.sealift.agent.envelope.ManifestCodec;
 import io.sealift.agent.envelope.SealContext;
 import io.sealift.agent.envelope.SegmentDecryptor;
-import io.sealift.agent.envelope.SegmentEncryptor;
+import io.sealift.agent.envelope.SegmentHead;
 import io.sealift.agent.kms.EncryptionContext;
 import io.sealift.agent.kms.KmsException;
 import io.sealift.agent.kms.local.KeyRingLocator;
@@ -29,11 +29,11 @@ import io.sealift.runtime.schedule.ManualRuntime;
 import io.sealift.system.simulation.runtime.Simulation;
 import io.sealift.system.simulation.site.MemoryVault;
 import io.sealift.system.simulation.site.SimulatedSite;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.FileTime;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -46,10 +46,12 @@ import java.util.stream.Stream;
  */
 final class SiteFiles {
   private final SimulatedSite site;
+  private final Simulation simulation;
   private final KeyRingReader keys;
 
   SiteFiles(SimulatedSite site, Simulation simulation) {
     this.site = site;
+    this.simulation = simulation;
     this.keys =
         new KeyRingReader(
             new KeyRingLocator(
@@ -63,8 +65,16 @@ final class SiteFiles {
     return site.storeDirectory().resolve(StoreLayout.SNAPSHOTS_DIRECTORY).resolve(snapshot.value());
   }
 
-  Path file(SnapshotId snapshot, SegmentReceipt receipt) {
-    return directory(snapshot).resolve(StoreLayout.nameOf(receipt.file().name()));
+  Path file(SnapshotId snapshot, SegmentReceipt.File file) {
+    return directory(snapshot).resolve(StoreLayout.nameOf(file.name()));
+  }
+
+  boolean isSameFile(SnapshotId one, SnapshotId other, SegmentReceipt.File file) {
+    try {
+      return Files.isSameFile(file(one, file), file(other, file));
+    } catch (IOException e) {
+      throw new AssertionError("R8: not in the store: " + file, e);
+    }
   }
 
   List<SnapshotId> snapshots() {
@@ -139,49 +149,85 @@ final class SiteFiles {
   }
 
   /**
-   * Requires that the file opens with the snapshot's data key, fits its receipt, and contains the
-   * disk's bytes.
+   * Whether the segment opens with the snapshot's data key. Requires that whatever opens fits its
+   * receipt, and contains the disk's bytes.
    */
-  void requireContent(Snapshot snapshot, SegmentReceipt receipt, UserDisk disk) {
-    PreparedSnapshot prepared = snapshot.prepared().orElseThrow();
+  boolean isIntact(Snapshot snapshot, SegmentReceipt receipt, UserDisk disk) {
     SnapshotGeometry geometry = snapshot.geometry();
     int segment = receipt.segment();
-    byte[] file = read(file(snapshot.snapshotId(), receipt));
-    int headLength = SegmentEncryptor.headLength(geometry, segment);
-    byte[] wanted = new byte[geometry.blockLength(segment, 0)];
-    disk.read(geometry.segmentOffset(segment), wanted, 0, wanted.length);
-    try (DataKey key = dataKey(prepared);
-        var opened =
-            new SegmentDecryptor(
-                key,
-                new SealContext(prepared.sealId(), geometry),
-                segment,
-                Arrays.copyOf(file, headLength),
-                Optional.empty())) {
-      assertThat(opened.head().receipt(receipt.attempt())).as("R5: the receipt").isEqualTo(receipt);
-      assertThat(receipt.sealedBlocks()).as("R5: the blocks of %s", receipt).isOne();
-      byte[] frame = new byte[opened.head().storedLength(0)];
-      int length = opened.open(0, Arrays.copyOfRange(file, headLength, file.length), frame);
-      byte[] plain = length < wanted.length ? new byte[wanted.length] : frame;
-      boolean isRead =
-          length == wanted.length
-              || BlockCompression.decompress(frame, length, plain, plain.length);
-      assertThat(isRead && Arrays.equals(plain, wanted))
-          .as("R5: %s of %s has the user's bytes", receipt, snapshot)
-          .isTrue();
+    byte[] bytes = readSegment(snapshot, receipt);
+    try (SegmentDecryptor opened = open(snapshot, receipt, bytes)) {
+      SegmentHead head = opened.head();
+      assertThat(head.receipt(receipt.attempt()).withKeyMask(receipt.keyMask()))
+          .as("R5: the receipt")
+          .isEqualTo(receipt);
+      assertThat(receipt.sealedBlocks())
+          .as("R5: the blocks of %s", receipt)
+          .isEqualTo(disk.marksIn(segment).size());
+      for (int block : head.hashes().blocks().numbers()) {
+        byte[] frame = new byte[head.storedLength(block)];
+        int offset = (int) head.offset(block);
+        int length =
+            opened.open(block, Arrays.copyOfRange(bytes, offset, offset + frame.length), frame);
+        int plainLength = geometry.blockLength(segment, block);
+        byte[] plain = length < plainLength ? new byte[plainLength] : frame;
+        boolean isRead =
+            length == plainLength || BlockCompression.decompress(frame, length, plain, plainLength);
+        assertThat(isRead && disk.has(plain, geometry.blockOffset(segment, block)))
+            .as("R5: %s of %s has the user's bytes", receipt, snapshot)
+            .isTrue();
+      }
+      return true;
+    } catch (EnvelopeException e) {
+      return false;
+    }
+  }
+
+  /** Returns the segment's file, followed by its base file if it is an overlay. */
+  private byte[] readSegment(Snapshot snapshot, SegmentReceipt receipt) {
+    var bytes = new ByteArrayOutputStream();
+    receipt.files().forEach(file -> bytes.writeBytes(read(file(snapshot.snapshotId(), file))));
+    return bytes.toByteArray();
+  }
+
+  private SegmentDecryptor open(Snapshot snapshot, SegmentReceipt receipt, byte[] bytes)
+      throws EnvelopeException {
+    PreparedSnapshot prepared = snapshot.prepared().orElseThrow();
+    try (DataKey key = dataKey(prepared)) {
+      return new SegmentDecryptor(
+          key,
+          new SealContext(prepared.sealId(), snapshot.geometry()),
+          receipt.segment(),
+          Arrays.copyOf(bytes, SegmentDecryptor.headLength(snapshot.geometry(), receipt)),
+          receipt.keyMask());
+    }
+  }
+
+  /** Changes the first byte of one of the segment's frames, and returns the file that has it. */
+  SegmentReceipt.File damageFrame(Snapshot snapshot, SegmentReceipt receipt) {
+    try (SegmentDecryptor opened = open(snapshot, receipt, readSegment(snapshot, receipt))) {
+      SegmentHead head = opened.head();
+      int block = simulation.pick(Arrays.stream(head.hashes().blocks().numbers()).boxed().toList());
+      return head.isInBase(block)
+          ? damage(
+              snapshot, receipt.baseFile().orElseThrow(), head.offset(block) - head.fileLength())
+          : damage(snapshot, receipt.file(), head.offset(block));
     } catch (EnvelopeException e) {
       throw new AssertionError("R22: does not open with its data key: " + snapshot, e);
     }
   }
 
-  /** Changes the first byte of a segment's data. */
-  void damage(Snapshot snapshot, SegmentReceipt receipt) {
-    Path file = file(snapshot.snapshotId(), receipt);
-    byte[] bytes = read(file);
-    bytes[SegmentEncryptor.headLength(snapshot.geometry(), receipt.segment())]++;
+  /** Changes the last byte of the segment's head, and returns the file that has it. */
+  SegmentReceipt.File damageHead(Snapshot snapshot, SegmentReceipt receipt) {
+    return damage(
+        snapshot, receipt.file(), SegmentDecryptor.headLength(snapshot.geometry(), receipt) - 1L);
+  }
+
+  private SegmentReceipt.File damage(Snapshot snapshot, SegmentReceipt.File file, long position) {
+    simulation.note("a bit flips in %s of %s".formatted(file.name(), snapshot.snapshotId()));
     try {
-      FileTime time = Files.getLastModifiedTime(file);
-      Files.setLastModifiedTime(Files.write(file, bytes), time);
+      site.disk().rot(file(snapshot.snapshotId(), file), (int) position);
+      return file;
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -6,15 +6,18 @@ import io.sealift.coordinator.state.SealedSegment;
 import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.cluster.ClusterState;
 import io.sealift.model.KeyId;
+import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotId;
 import io.sealift.model.digest.Hashes;
 import io.sealift.protocol.message.CommittedSnapshot;
 import io.sealift.protocol.message.KeyState;
 import io.sealift.protocol.message.PreparedSnapshot;
 import io.sealift.protocol.message.SegmentReceipt;
+import io.sealift.protocol.message.WrappedKey;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -31,7 +34,9 @@ final class StoreAudit {
   private final Map<SnapshotId, UserDisk> plain;
   private final Set<Path> decrypted = new HashSet<>();
 
-  /** The snapshots in which a bit has flipped. */
+  private final Set<SegmentReceipt.File> rottenFiles = new HashSet<>();
+
+  /** The snapshots that use a head or a frame in which a bit has flipped. */
   final Set<SnapshotId> rotten = new HashSet<>();
 
   StoreAudit(CheckedCluster cluster, ClusterState view, Map<SnapshotId, UserDisk> plain) {
@@ -68,11 +73,44 @@ final class StoreAudit {
 
   private void requireFile(Snapshot snapshot, SegmentReceipt receipt) {
     SiteFiles files = cluster.files(snapshot.region());
-    Path file = files.file(snapshot.snapshotId(), receipt);
-    require(Files.exists(file), "R8: not in the store", file);
-    if (decrypted.add(file)) {
-      files.requireContent(snapshot, receipt, disk(snapshot.snapshotId()));
+    for (SegmentReceipt.File file : receipt.files()) {
+      Path path = files.file(snapshot.snapshotId(), file);
+      require(Files.exists(path), "R8: not in the store", path);
     }
+    if (decrypted.add(files.file(snapshot.snapshotId(), receipt.file()))) {
+      decrypt(snapshot, receipt);
+    }
+  }
+
+  private void decrypt(Snapshot snapshot, SegmentReceipt receipt) {
+    if (!cluster
+        .files(snapshot.region())
+        .isIntact(snapshot, receipt, disk(snapshot.snapshotId()))) {
+      require(
+          !Collections.disjoint(receipt.files(), rottenFiles),
+          "R22: does not open with its data key",
+          snapshot);
+      rotten.add(snapshot.snapshotId());
+    }
+  }
+
+  /** Notes a flipped bit, and finds all snapshots that it damages. Later ones may inherit it. */
+  void flipped(RegionId region, SegmentReceipt.File file) {
+    rottenFiles.add(file);
+    for (Snapshot snapshot : cluster.model.all(Snapshot.class, Snapshot.KIND).toList()) {
+      if (snapshot.region().equals(region)) {
+        receipts(snapshot).stream()
+            .filter(receipt -> receipt.files().contains(file))
+            .forEach(receipt -> decrypt(snapshot, receipt));
+      }
+    }
+  }
+
+  /** Returns the segments that count for a snapshot, whether it is finished or not. */
+  List<SegmentReceipt> receipts(Snapshot snapshot) {
+    return snapshot.committed().isPresent()
+        ? cluster.files(snapshot.region()).manifest(snapshot.snapshotId()).segments()
+        : List.copyOf(view.segments().of(snapshot.snapshotId()).values());
   }
 
   /** A file is decrypted only once, to save time. After this call, each is decrypted again. */
@@ -96,16 +134,13 @@ final class StoreAudit {
         "R5: another manifest",
         manifest);
     require(manifest.sealId().equals(prepared.sealId()), "R5: another data key", manifest);
-    Set<Integer> wanted = disk(id).marks().keySet();
+    List<Integer> wanted = disk(id).segments();
     require(
-        manifest.segments().stream()
-            .map(SegmentReceipt::segment)
-            .toList()
-            .equals(List.copyOf(wanted)),
+        manifest.segments().stream().map(SegmentReceipt::segment).toList().equals(wanted),
         "R6: other segments",
         manifest);
     require(
-        committed.segments().stream().boxed().toList().equals(List.copyOf(wanted)),
+        committed.segments().stream().boxed().toList().equals(wanted),
         "R6: other segments",
         snapshot);
     require(view.segments().of(id).isEmpty(), "the journal still has segments", snapshot);
@@ -131,7 +166,7 @@ final class StoreAudit {
         if (view.snapshot(id).isEmpty() && (known || files.isCommitted(id))) {
           strays.add("R10: orphan " + id + " in " + region);
         } else if (files.isCommitted(id)
-            && files.segmentFiles(id).size() > files.manifest(id).segments().size()) {
+            && files.segmentFiles(id).size() > files.manifest(id).files().size()) {
           strays.add("R10: orphans among " + files.segmentFiles(id));
         }
       }
@@ -164,6 +199,30 @@ final class StoreAudit {
         require(other == null, "R22: a shared data key " + other, found.get());
       }
     }
+  }
+
+  /** Snapshots share a file only as hard links, and only under one version of one key. */
+  void requireSharingWithinKeys() {
+    Map<SegmentReceipt.File, Snapshot> firstUsers = new HashMap<>();
+    for (Snapshot snapshot : cluster.model.all(Snapshot.class, Snapshot.KIND).toList()) {
+      for (SegmentReceipt receipt : receipts(snapshot)) {
+        for (SegmentReceipt.File file : receipt.files()) {
+          Snapshot first = firstUsers.computeIfAbsent(file, _ -> snapshot);
+          require(scope(first).equals(scope(snapshot)), "shares a file with " + first, snapshot);
+          require(
+              cluster
+                  .files(snapshot.region())
+                  .isSameFile(first.snapshotId(), snapshot.snapshotId(), file),
+              "a copy in place of a link to " + file,
+              snapshot);
+        }
+      }
+    }
+  }
+
+  private static List<Object> scope(Snapshot snapshot) {
+    WrappedKey key = snapshot.prepared().orElseThrow().wrappedKey();
+    return List.of(snapshot.region(), snapshot.account(), key.keyId(), key.keyVersion());
   }
 
   void requireSame(ClusterState claimed) {

@@ -35,7 +35,7 @@ final class Uploads {
   private void upload(TargetCopy target) throws InterruptedException {
     List<UploadedDisk> disks =
         target.snapshots().stream()
-            .map(id -> new UploadedDisk(id, List.copyOf(cluster.model.disk(id).marks().keySet())))
+            .map(id -> new UploadedDisk(id, cluster.model.disk(id).segments()))
             .toList();
     boolean isComplete =
         disks.stream()

@@ -10,17 +10,20 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 import java.util.random.RandomGenerator;
 
 /**
- * A user's disk, with a few bytes at the start of some segments.
+ * A user's disk, with a few bytes at the start of some blocks.
  *
- * @param marks the content of each segment that has data
+ * @param marks the content of each block that has data, by its index on the disk
  */
 record UserDisk(long sizeBytes, NavigableMap<Integer, Long> marks) implements FileDisk.SparseFile {
-  private static final long SEGMENT_BYTES = SnapshotGeometry.ofSize(1).segmentSizeBytes();
+  static final long BLOCK_BYTES = SnapshotGeometry.ofSize(1).blockSizeBytes();
+  static final long SEGMENT_BYTES = SnapshotGeometry.ofSize(1).segmentSizeBytes();
+  static final int SEGMENT_BLOCKS = (int) (SEGMENT_BYTES / BLOCK_BYTES);
 
   /**
    * Draws one to three segments. Only the last is unique, so that disks often share the others.
@@ -34,13 +37,29 @@ record UserDisk(long sizeBytes, NavigableMap<Integer, Long> marks) implements Fi
     NavigableMap<Integer, Long> marks = new TreeMap<>();
     for (int segment = 0; segment < last; segment++) {
       if (simulation.chance(70)) {
-        marks.put(segment, random.nextLong(1, 3));
+        marks.put(segment * SEGMENT_BLOCKS, random.nextLong(1, 3));
       }
     }
     if (simulation.chance(90)) {
-      marks.put(last, random.nextLong(3, Long.MAX_VALUE));
+      marks.put(last * SEGMENT_BLOCKS, random.nextLong(3, Long.MAX_VALUE));
     }
     return new UserDisk(last * SEGMENT_BYTES + 512L * random.nextInt(1, 64), marks);
+  }
+
+  /** Returns the segments that have data. */
+  List<Integer> segments() {
+    return marks.keySet().stream().map(block -> block / SEGMENT_BLOCKS).distinct().toList();
+  }
+
+  Map<Integer, Long> marksIn(int segment) {
+    return marks.subMap(segment * SEGMENT_BLOCKS, (segment + 1) * SEGMENT_BLOCKS);
+  }
+
+  /** Whether the disk has these bytes at the start of a block. */
+  boolean has(byte[] block, long position) {
+    byte[] wanted = new byte[(int) Math.min(BLOCK_BYTES, sizeBytes - position)];
+    read(position, wanted, 0, wanted.length);
+    return Arrays.equals(block, wanted);
   }
 
   FileDisk blocks() {
@@ -50,7 +69,7 @@ record UserDisk(long sizeBytes, NavigableMap<Integer, Long> marks) implements Fi
   DiskDigest digest() {
     List<DiskHashes.Segment> segments = new ArrayList<>();
     try {
-      for (int segment : marks.keySet()) {
+      for (int segment : segments()) {
         segments.add(DiskHashes.Segment.of(blocks().hashes(segment)));
       }
     } catch (FailureException e) {
@@ -62,16 +81,15 @@ record UserDisk(long sizeBytes, NavigableMap<Integer, Long> marks) implements Fi
   @Override
   public void read(long position, byte[] into, int offset, int length) {
     Arrays.fill(into, offset, offset + length, (byte) 0);
-    if (position % SEGMENT_BYTES == 0 && length > 0) {
-      ByteBuffer.wrap(into)
-          .putLong(offset, marks.getOrDefault((int) (position / SEGMENT_BYTES), 0L));
+    if (position % BLOCK_BYTES == 0 && length > 0) {
+      ByteBuffer.wrap(into).putLong(offset, marks.getOrDefault((int) (position / BLOCK_BYTES), 0L));
     }
   }
 
   @Override
   public long nextData(long position) {
-    Integer segment = marks.ceilingKey((int) ((position + SEGMENT_BYTES - 1) / SEGMENT_BYTES));
-    return segment == null ? sizeBytes : segment * SEGMENT_BYTES;
+    Integer block = marks.ceilingKey((int) Math.ceilDiv(position, BLOCK_BYTES));
+    return block == null ? sizeBytes : block * BLOCK_BYTES;
   }
 
   @Override

@@ -10,6 +10,7 @@ import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Predicate;
 
@@ -18,7 +19,7 @@ import java.util.function.Predicate;
  * listings are sorted, and the free space is a fixed number. A sync does nothing, so there are no
  * power cuts.
  *
- * <p>Predicates get the real path of a file.
+ * <p>Faults take the real path of a file, and affect all its hard links.
  */
 public final class SimulatedDisk {
   static final long TOTAL_BYTES = 100L << 30;
@@ -76,20 +77,25 @@ public final class SimulatedDisk {
     isHung = isStopped;
   }
 
-  /** Stops the reads of these files, while the rest of the disk works. */
-  public void hang(Predicate<Path> files) {
-    hanging = files;
+  /** Stops the reads of this segment file, while the rest of the disk works. */
+  public void hang(Path file) {
+    hanging = linksOf(file);
   }
 
-  /** Lets the reads of these files fail with an I/O error. */
-  public void failReads(Predicate<Path> files) {
-    unreadable = files;
+  /** Lets the reads of this segment file fail with an I/O error. */
+  public void failReads(Path file) {
+    unreadable = linksOf(file);
+  }
+
+  /** A link keeps the file's name, which is unique. An inode's number could be used again. */
+  private static Predicate<Path> linksOf(Path file) {
+    return other -> Objects.equals(other.getFileName(), file.getFileName());
   }
 
   /** Ends all faults. Bytes that have rotted stay wrong. */
   public void heal() {
-    hang(file -> false);
-    failReads(file -> false);
+    hanging = file -> false;
+    unreadable = file -> false;
     setFull(false);
     isHung = false;
     isReadOnly = false;

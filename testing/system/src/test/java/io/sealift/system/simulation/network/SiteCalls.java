@@ -1,6 +1,7 @@
 package io.sealift.system.simulation.network;
 
 import io.sealift.agent.transfer.SignedRequestFields;
+import io.sealift.blocks.disk.BlockHashes;
 import io.sealift.blocks.disk.BlockSet;
 import io.sealift.blocks.disk.DiskHashes;
 import io.sealift.blocks.disk.FileDisk;
@@ -8,6 +9,7 @@ import io.sealift.blocks.disk.SegmentWriter;
 import io.sealift.blocks.disk.VerifiedBlockBuffer;
 import io.sealift.blocks.transfer.ChannelSegmentSource;
 import io.sealift.blocks.transfer.SealedChannel;
+import io.sealift.blocks.transfer.SegmentOffer;
 import io.sealift.blocks.transfer.SegmentReceiver;
 import io.sealift.blocks.transfer.SegmentSender;
 import io.sealift.client.ApiJson;
@@ -26,7 +28,6 @@ import io.sealift.protocol.api.TransferApi.UploadJson;
 import io.sealift.protocol.api.TransferApi.UploadedDisk;
 import io.sealift.protocol.message.Endpoint;
 import io.sealift.protocol.message.MessageFormatException;
-import io.sealift.protocol.message.SegmentFileName;
 import io.sealift.protocol.message.SegmentTransferHandshake;
 import io.sealift.protocol.message.TransferMode;
 import io.sealift.protocol.view.HostAccessKeyProof;
@@ -37,11 +38,16 @@ import io.sealift.system.simulation.runtime.SimulatedMachine;
 import io.sealift.system.simulation.runtime.SimulatedProcess;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Base64;
+import java.util.BitSet;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.ObjLongConsumer;
 
 /**
  * The calls of a user or a host to one agent. Each call is tried once, and blocks in virtual time.
@@ -51,6 +57,9 @@ public record SiteCalls(SimulatedNetwork network, SimulatedProcess process, Endp
   private static final int CONTROL_PORT = 7401;
   private static final Duration CALL_TIMEOUT = Duration.ofSeconds(10);
   private static final Duration STALL_LIMIT = Duration.ofSeconds(60);
+
+  /** Lets an upload share the older version's files, but needs no sender of patches. */
+  private static final TransferMode TRANSFER = TransferMode.PLAIN;
 
   private interface Transfer {
     void on(SealedChannel channel) throws FailureException;
@@ -95,8 +104,20 @@ public record SiteCalls(SimulatedNetwork network, SimulatedProcess process, Endp
   /** Downloads a disk with a coordinator's ticket, or with a host's proof. */
   public byte[] download(String ticket, SnapshotId snapshot, SnapshotGeometry geometry)
       throws IOException, InterruptedException {
-    String path = "/v1/downloads/" + snapshot + "/";
     byte[] plain = new byte[Math.toIntExact(geometry.sizeBytes())];
+    download(
+        ticket,
+        snapshot,
+        geometry,
+        (block, position) -> System.arraycopy(block, 0, plain, (int) position, block.length));
+    return plain;
+  }
+
+  /** Passes each block that holds data to {@code sink}, with its position on the disk. */
+  public void download(
+      String ticket, SnapshotId snapshot, SnapshotGeometry geometry, ObjLongConsumer<byte[]> sink)
+      throws IOException, InterruptedException {
+    String path = "/v1/downloads/" + snapshot + "/";
     String list =
         send(
                 "GET",
@@ -110,12 +131,9 @@ public record SiteCalls(SimulatedNetwork network, SimulatedProcess process, Endp
       for (BlockSet blocks : hashes.dataBlocks()) {
         SegmentWriter writer =
             block ->
-                System.arraycopy(
-                    block.plain(),
-                    0,
-                    plain,
-                    (int) geometry.blockOffset(blocks.segment(), block.number()),
-                    block.length());
+                sink.accept(
+                    Arrays.copyOf(block.plain(), block.length()),
+                    geometry.blockOffset(blocks.segment(), block.number()));
         transfer(
             path + blocks.segment(),
             ticket,
@@ -128,7 +146,6 @@ public record SiteCalls(SimulatedNetwork network, SimulatedProcess process, Endp
               source.sendDone(new byte[0]);
             });
       }
-      return plain;
     } catch (FailureException | MessageFormatException e) {
       throw failure(e);
     }
@@ -143,26 +160,52 @@ public record SiteCalls(SimulatedNetwork network, SimulatedProcess process, Endp
   /** Uploads the segments that one of an import's disks still lacks. */
   public UploadedDisk upload(UploadDiskJson target, FileDisk.SparseFile content)
       throws IOException, InterruptedException {
-    List<Integer> sealed = target.sealedSegments().stream().map(SegmentFileName::segment).toList();
-    List<Integer> withData = new ArrayList<>();
+    BitSet stored = new BitSet();
+    target.sealedSegments().forEach(file -> stored.set(file.segment()));
     try (var disk = new FileDisk(content, target.geometry())) {
+      SortedMap<Integer, BlockHashes> withData = new TreeMap<>();
       for (int segment = 0; segment < disk.geometry().segmentCount(); segment++) {
-        var sender = new SegmentSender(disk, disk.hashes(segment), Optional.empty());
-        if (sender.hashes().blocks().isEmpty()) {
-          continue;
-        }
-        withData.add(segment);
-        if (!sealed.contains(segment)) {
-          transfer(
-              "/v1/uploads/%s/%d".formatted(target.snapshotId(), segment),
-              target.ticket(),
-              channel -> sender.serve(channel, TransferMode.FULL, bytes -> {}));
+        BlockHashes hashes = disk.hashes(segment);
+        if (!hashes.blocks().isEmpty()) {
+          withData.put(segment, hashes);
         }
       }
+      if (target.baseSnapshotId().isPresent() && stored.isEmpty()) {
+        stored.or(link(target, withData.values()));
+      }
+      for (BlockHashes hashes : withData.values()) {
+        var sender = new SegmentSender(disk, hashes, Optional.empty());
+        if (!stored.get(hashes.blocks().segment())) {
+          transfer(
+              "/v1/uploads/%s/%d".formatted(target.snapshotId(), hashes.blocks().segment()),
+              target.ticket(),
+              channel -> sender.serve(channel, TRANSFER, bytes -> {}));
+        }
+      }
+      return new UploadedDisk(target.snapshotId(), List.copyOf(withData.keySet()));
     } catch (FailureException e) {
       throw failure(e);
     }
-    return new UploadedDisk(target.snapshotId(), withData);
+  }
+
+  /** Sends the segment list, and returns the segments that the agent has linked. */
+  private BitSet link(UploadDiskJson target, Collection<BlockHashes> segments)
+      throws InterruptedException {
+    var list =
+        new DiskHashes(target.geometry(), segments.stream().map(DiskHashes.Segment::of).toList());
+    BitSet linked = new BitSet();
+    try {
+      transfer(
+          "/v1/links/%s/0".formatted(target.snapshotId()),
+          target.ticket(),
+          channel -> linked.or(new SegmentOffer(channel).send(list)));
+    } catch (IOException | FailureException e) {
+      if (Thread.interrupted()) {
+        throw new InterruptedException();
+      }
+      // Like the command line, go on: the upload of an equal segment links it, too.
+    }
+    return linked;
   }
 
   private void transfer(String path, String ticket, Transfer work)
@@ -171,7 +214,7 @@ public record SiteCalls(SimulatedNetwork network, SimulatedProcess process, Endp
     process.random().nextBytes(key);
     var start =
         new SegmentTransferHandshake.Start(
-            Base64.getEncoder().encodeToString(key), Optional.of(TransferMode.FULL));
+            Base64.getEncoder().encodeToString(key), Optional.of(TRANSFER));
     var ready =
         send("POST", path, ticket, ApiJson.encode(start), SegmentTransferHandshake.Ready.class);
     try (MemoryConnection wire = connect(ready.endpoint(), STALL_LIMIT);

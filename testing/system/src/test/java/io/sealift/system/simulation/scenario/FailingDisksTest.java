@@ -135,7 +135,7 @@ class FailingDisksTest extends CopyScenario {
     cluster.expectError("attempt hangs, giving it up");
     ImageId older = copy(source, south);
     Path file = segments(directory(older)).get(0);
-    south.disk().hang(file::equals);
+    south.disk().hang(file);
     byte[] next = nextVersion(disk);
 
     CopyJobId job = submit(request(importImage(north, "web", next), south));
@@ -174,7 +174,7 @@ class FailingDisksTest extends CopyScenario {
   void aReadErrorIsRepairedFromAnotherSite() throws Exception {
     copy(source, south);
     Path file = segments(directory(source)).get(0);
-    north.disk().failReads(file::equals);
+    north.disk().failReads(file);
 
     assertContent(copy(source, west), disk);
 

@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.Image;
+import io.sealift.coordinator.state.Snapshot;
 import io.sealift.coordinator.state.TargetCopy;
 import io.sealift.coordinator.state.TargetState;
 import io.sealift.model.ImageId;
 import io.sealift.model.RegionId;
+import io.sealift.model.SnapshotGeometry;
 import io.sealift.protocol.api.ImageStatus;
 import io.sealift.protocol.api.JobJson;
 import io.sealift.system.simulation.SimulatedImages;
@@ -35,7 +37,10 @@ final class Builds implements Feature {
   private final World world;
   private final SimulatedImages images;
 
-  /** Each disk begins with its index in this list. */
+  /** Half of the seeds begin each disk with a block that stays, so that versions share a file. */
+  private final int steadyBytes;
+
+  /** Each disk has its index in this list after the steady bytes. */
   private final List<byte[]> disks = new ArrayList<>();
 
   private final Map<Integer, Integer> buildByVersion = new HashMap<>();
@@ -45,6 +50,8 @@ final class Builds implements Feature {
   Builds(World world) {
     this.world = world;
     this.images = new SimulatedImages(world.cluster());
+    this.steadyBytes =
+        world.simulation().chance(50) ? SnapshotGeometry.ofSize(1).blockSizeBytes() : 0;
   }
 
   /** Starts an import, and returns when it has ended, or at a random moment before that. */
@@ -96,21 +103,25 @@ final class Builds implements Feature {
   /** Changes one page and moves another, so that copies reuse blocks and send patches. */
   private byte[] nextDisk() {
     RandomGenerator random = world.simulation().random();
-    byte[] disk = new byte[PAGES * PAGE];
-    random.nextBytes(disk);
-    if (!disks.isEmpty()) {
-      byte[] page = Arrays.copyOf(disk, PAGE);
-      disk = disks.getLast().clone();
-      System.arraycopy(
-          disk, random.nextInt(PAGES) * PAGE, disk, random.nextInt(PAGES) * PAGE, PAGE);
-      System.arraycopy(page, 0, disk, random.nextInt(PAGES) * PAGE, PAGE);
+    byte[] disk = disks.isEmpty() ? new byte[steadyBytes + PAGES * PAGE] : disks.getLast().clone();
+    if (disks.isEmpty()) {
+      random.nextBytes(disk);
+    } else {
+      byte[] page = new byte[PAGE];
+      random.nextBytes(page);
+      System.arraycopy(disk, anyPage(), disk, anyPage(), PAGE);
+      System.arraycopy(page, 0, disk, anyPage(), PAGE);
     }
-    return ByteBuffer.wrap(disk).putInt(disks.size()).array();
+    return ByteBuffer.wrap(disk).putInt(steadyBytes, disks.size()).array();
+  }
+
+  private int anyPage() {
+    return steadyBytes + world.simulation().random().nextInt(PAGES) * PAGE;
   }
 
   /** Checks that the disk is an imported build, and returns the index of that build. */
   int identify(byte[] disk) {
-    int build = ByteBuffer.wrap(disk).getInt();
+    int build = ByteBuffer.wrap(disk).getInt(steadyBytes);
     assertThat(build >= 0 && build < disks.size() && Arrays.equals(disk, disks.get(build)))
         .as("the disk equals its source")
         .isTrue();
@@ -136,6 +147,9 @@ final class Builds implements Feature {
     for (Image image : available()) {
       if (checked.add(image.imageId())) {
         read(image);
+        if (image.disks(world.state()).anyMatch(Snapshot::usesOlderFiles)) {
+          world.happened("a version shares a file");
+        }
       }
     }
   }
