@@ -18,7 +18,7 @@
   }).join('');
 
   const digest = (prefix) => `${prefix}-${Array.from(id('') + id('') + id('') + id(''), (character) => (character.charCodeAt(0) % 16).toString(16)).join('').slice(1, 65)}`;
-  const disk = (size) => ({ snapshotId: id('s'), digest: digest('sld1'), sizeBytes: size * GIB, storedBytes: Math.round(size * GIB * 0.125) });
+  const disk = (size) => ({ snapshotId: id('s'), digest: digest('sld1'), sizeBytes: size * GIB, storedBytes: Math.round(size * GIB * 0.125), addedBytes: Math.round(size * GIB * 0.005) });
   const image = (name, region, age, more) => ({ imageId: id('m'), region, owner: 'platform', sharedWith: [], name, version: 1, status: 'AVAILABLE', progress: 100, keyName: 'default',
     digest: digest('sl1'), disks: [disk(40)], tags: {}, createdAt: ago(age), jobId: id('j'), origin: 'IMPORT', ...more });
   const copy = (source, region, age, more) => image(source.name, region, age, { digest: source.digest, disks: source.disks, version: source.version, origin: 'COPY', sourceRegion: source.region, sourceImageId: source.imageId, ...more });
@@ -99,7 +99,7 @@
 
   const program = { version: '1.2.0', date: '2028-03-01', age: 'SAME' };
   const oldProgram = { version: '0.1.0', date: '2027-01-01', age: 'TOO_OLD' };
-  const region = (name, agents, free, total, busy, rate) => ({ region: name, agents, program: agents > 0 ? program : oldProgram, storeFreeBytes: free * GIB, storeTotalBytes: total * GIB, storeMissing: false, storeUnknown: false, damagedSnapshots: 0,
+  const region = (name, agents, free, total, busy, rate) => ({ region: name, agents, program: agents > 0 ? program : oldProgram, storeFreeBytes: free * GIB, storeTotalBytes: total * GIB, ...(agents > 0 && { storeUsedBytes: Math.round((total - free) * GIB * 0.9) }), storeMissing: false, storeUnknown: false, damagedSnapshots: 0,
     keyRing: { [OSAKA]: 'OUTDATED', [ZURICH]: 'MISSING' }[name] ?? 'IN_ORDER', keyRingProblem: name === ZURICH ? 'add its keys.vault settings' : undefined,
     lostImages: name === DUBLIN ? 1 : 0, brokenImages: images.filter((each) => each.region === name && ['LOST', 'DAMAGED'].includes(each.status)),
     scrub: { everySeconds: agents ? 30 * 86400 : 0, bytesPerSecond: 50 * MIB, running: agents === 1, lastEndedAt: ago(9 * 86400), nextAt: agents ? ago(-20 * 86400) : undefined, uncheckedSnapshots: agents === 3 ? 2 : 0 },
@@ -142,7 +142,7 @@
 
   const sum = (disks, field) => disks.reduce((all, each) => all + each[field], 0);
   const held = ({ region: name, disks, status, imageId, jobId, progress, keyName, statusReason, origin }) => ({ region: name, state: status, imageId, jobId, progress, keyName, reason: statusReason,
-    ...(status === 'AVAILABLE' && { storedBytes: sum(disks, 'storedBytes'), bytesTotal: 12.4 * GIB, bytesTransferred: (origin === 'COPY' ? 0.52 : 0.61) * GIB }) });
+    ...(status === 'AVAILABLE' && { storedBytes: sum(disks, 'storedBytes'), addedBytes: sum(disks, 'addedBytes'), bytesTotal: 12.4 * GIB, bytesTransferred: (origin === 'COPY' ? 0.52 : 0.61) * GIB }) });
   const version = (n, age, copies, more) => ({ version: n, state: 'RELEASED', latest: false, pinned: false, createdAt: ago(age), digest: digest('sl1'), sizeBytes: 40 * GIB, waitsFor: [], needsUser: false, regions: copies,
     rollbackObstacles: copies.filter(({ state }) => state === 'KEY_DISABLED').map((each) => each.region), ...more });
   const single = (first) => ({ name: first.name, owner: first.owner, latest: 1, versionCount: 1, shares: [],

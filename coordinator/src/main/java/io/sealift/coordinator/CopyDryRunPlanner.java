@@ -12,6 +12,7 @@ import io.sealift.coordinator.policy.routing.Reachability;
 import io.sealift.coordinator.progress.LiveAgents;
 import io.sealift.coordinator.query.CopyEstimator;
 import io.sealift.coordinator.query.RegionJsonMapper;
+import io.sealift.coordinator.query.SpaceEstimator;
 import io.sealift.coordinator.state.CopyJob;
 import io.sealift.coordinator.state.RegionSettings;
 import io.sealift.coordinator.state.Snapshot;
@@ -113,6 +114,10 @@ public record CopyDryRunPlanner(EnginePolicy policy, LiveAgents agents, InstantS
             transferBytes
                 .or(() -> fullBytes)
                 .flatMap(bytes -> secondsToTransfer(estimator, rateLimit, measuredRate, bytes)));
+    Optional<Long> neededBytes =
+        target.map(
+            plannedTarget -> new SpaceEstimator(state).neededBytes(plan, plannedTarget, bases));
+    Optional<Long> tooFewBytes = freeBytes.filter(bytes -> bytes < neededBytes.orElse(0L));
     return JobApiPlannedTargetBuilder.builder()
         .region(region)
         .bytes(plan.bytes())
@@ -131,26 +136,20 @@ public record CopyDryRunPlanner(EnginePolicy policy, LiveAgents agents, InstantS
             secondsToTransfer(estimator, rateLimit, measuredRate, plan.bytes())
                 .map(fullSeconds -> Math.max(fullSeconds, estimatedSeconds.orElse(0L))))
         .storeFreeBytes(freeBytes)
-        .problem(findProblem(state, dryRun, targetIndex, route, freeBytes))
+        .estimatedAddedBytes(neededBytes)
+        .problem(findProblem(dryRun, targetIndex, route, tooFewBytes))
         .route(route)
         .waitingReason(waitingReason(state, route))
         .build();
   }
 
   private Optional<TargetProblem> findProblem(
-      ClusterState state,
-      DryRunResult dryRun,
-      int targetIndex,
-      List<RegionId> route,
-      Optional<Long> freeBytes) {
+      DryRunResult dryRun, int targetIndex, List<RegionId> route, Optional<Long> tooFewBytes) {
     RegionId region = route.getLast();
     String field = "targets[" + targetIndex + "].region";
     return Optional.ofNullable(dryRun.refused().get(region))
         .map(TargetProblem::of)
-        .or(() ->
-            freeBytes
-                .filter(bytes -> bytes < neededBytes(state, dryRun.plan()))
-                .map(bytes -> noSpaceProblem(field, region, bytes)))
+        .or(() -> tooFewBytes.map(bytes -> noSpaceProblem(field, region, bytes)))
         .or(() ->
             agents
                 .links()
@@ -242,11 +241,6 @@ public record CopyDryRunPlanner(EnginePolicy policy, LiveAgents agents, InstantS
 
   private static Optional<Long> max(Optional<Long> first, Optional<Long> second) {
     return Stream.concat(first.stream(), second.stream()).max(Comparator.naturalOrder());
-  }
-
-  /** Returns the free space that an agent requires before it starts the copy. */
-  private static long neededBytes(ClusterState state, CopyPlan plan) {
-    return state.segments().totalStoredBytes(plan.sourceSnapshots());
   }
 
   private static TargetProblem noSpaceProblem(String field, RegionId region, long freeBytes) {

@@ -317,6 +317,25 @@ class CopyDryRunPlannerTest {
   }
 
   @Test
+  void aNewVersionNeedsRoomOnlyForWhatItAdds() {
+    agent(WEST, 300);
+
+    PlannedTarget fitting = newVersion(1_300);
+    assertThat(fitting.estimatedAddedBytes()).contains(300L);
+    assertThat(fitting.problem()).isEmpty();
+
+    assertThat(newVersion(1_301).problem().map(TargetProblem::code)).contains("NO_SPACE");
+  }
+
+  @Test
+  void anOlderVersionUnderAnotherKeySavesNoRoom() {
+    var _ = newVersion(1_000);
+    put(snapshot(new SnapshotId("s-older"), WEST, KeyReference.SERVICE, 1_000, Optional.empty()));
+
+    assertThat(check(to(WEST, Optional.empty())).getFirst().estimatedAddedBytes()).contains(1_100L);
+  }
+
+  @Test
   void allGrowthSinceTheOlderVersionIsExpectedToCross() {
     PlannedTarget target = newVersion(5_000);
 

@@ -137,6 +137,7 @@ public final class TestAgents {
             "s3://images/east",
             Optional.empty(),
             storeProblem.map(UntrustedText::new),
+            Optional.empty(),
             Optional.empty()),
         new KeyProtection(KeyProtection.Kind.VAULT, problem.map(UntrustedText::new)),
         at,

@@ -49,6 +49,7 @@ import io.sealift.agent.store.SegmentStore;
 import io.sealift.agent.store.StoreAcceptanceTracker;
 import io.sealift.agent.store.StoreException;
 import io.sealift.agent.store.StoreSpace;
+import io.sealift.agent.store.StoreSweeper;
 import io.sealift.agent.store.file.AgentIdLock;
 import io.sealift.agent.task.AttemptRunner;
 import io.sealift.agent.task.TaskHandlerRegistry;
@@ -115,11 +116,12 @@ final class AgentServices implements AutoCloseable {
   private final AttemptRunner runner;
 
   private final CommittedSnapshots.DamageSink damageSink;
-  private final Runnable sweeper;
+  private final StoreSweeper sweeper;
   private final PatchService patches;
   private final AgentServers servers;
   private final MaintenanceScheduler maintenance;
   private final AgentEndpoints endpoints;
+  private volatile Optional<Long> usedBytes = Optional.empty();
 
   /** The objects that this class needs, but does not create itself. */
   record Dependencies(
@@ -248,7 +250,7 @@ final class AgentServices implements AutoCloseable {
         runner.running().progressMessage(settings.agentId(), settings.region()).isPresent());
   }
 
-  private Runnable createSweeper(CommittedSnapshots snapshots, Reporter reporter) {
+  private StoreSweeper createSweeper(CommittedSnapshots snapshots, Reporter reporter) {
     return store.sweeper(
         new OrphanFilePolicy(
             snapshots.on(KeyAuditContext.of("sweep", Optional.empty())),
@@ -297,6 +299,9 @@ final class AgentServices implements AutoCloseable {
     if (!agents.isRemoved(settings.region())
         && sources.hasLowestId(new QualifiedAgentId(settings.region(), settings.agentId()))) {
       sweeper.run();
+      usedBytes = sweeper.measureUsedBytes(sources.liveAgents(settings.region()).size() > 1);
+    } else {
+      usedBytes = Optional.empty();
     }
   }
 
@@ -380,7 +385,7 @@ final class AgentServices implements AutoCloseable {
         .storeTotalBytes(space.totalBytes())
         .sealEngine(selfTest.engineName())
         .sealBytesPerSecond((long) selfTest.bytesPerSecond())
-        .storeStatus(status)
+        .storeStatus(status.withUsedBytes(usedBytes))
         .keyProtection(keyProtection)
         .at(runtime.instant())
         .others(endpoints.dialers().otherAddresses())

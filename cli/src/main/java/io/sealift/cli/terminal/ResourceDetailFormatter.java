@@ -97,6 +97,7 @@ public final class ResourceDetailFormatter {
         .add("Snapshot id", disk.snapshotId())
         .add("Disk size", QuantityFormat.bytes(disk.sizeBytes()))
         .add("Stored", QuantityFormat.bytes(disk.storedBytes()))
+        .add("Added", disk.addedBytes().map(QuantityFormat::bytes))
         .add("Disk digest", disk.digest());
   }
 

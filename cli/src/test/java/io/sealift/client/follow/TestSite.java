@@ -191,7 +191,8 @@ public final class TestSite implements TemplateReconciler.ImageSource {
         .digest(Optional.of(ImageDigest.of(Collections.nCopies(disks, digest))))
         .disks(
             Collections.nCopies(
-                disks, new ImageJson.ImageDisk(new SnapshotId("s-1"), 1, 1, digest)));
+                disks,
+                new ImageJson.ImageDisk(new SnapshotId("s-1"), 1, 1, Optional.empty(), digest)));
   }
 
   @Override

@@ -91,8 +91,21 @@ public record ImageJson(
 
   /**
    * One disk. The system disk is first in the list. {@code storedBytes} is the size of its files,
-   * which are compressed.
+   * which are compressed. {@code addedBytes} is the space that storing the finished disk took,
+   * which is less if it shares files with an older version.
    */
   public record ImageDisk(
-      SnapshotId snapshotId, long sizeBytes, long storedBytes, DiskDigest digest) {}
+      SnapshotId snapshotId,
+      long sizeBytes,
+      long storedBytes,
+      Optional<Long> addedBytes,
+      DiskDigest digest) {
+    /** Sums the disks' added bytes. Empty unless all disks have them. */
+    public static Optional<Long> totalAddedBytes(List<ImageDisk> disks) {
+      return disks.stream()
+          .map(ImageDisk::addedBytes)
+          .reduce((sum, next) -> sum.flatMap(bytes -> next.map(more -> bytes + more)))
+          .flatMap(sum -> sum);
+    }
+  }
 }

@@ -110,6 +110,8 @@ public final class JobApi {
    * @param estimatedFullSeconds duration if the region must receive all bytes; absent if it cannot
    *     be estimated
    * @param storeFreeBytes free space in the region's store; absent if no agent runs there
+   * @param estimatedAddedBytes the free space that the copy needs there; it can need more if the
+   *     region has another older version than the source had
    * @param keyCheck absent if the key was not tried
    * @param problem the problem to fix before the target can be created
    * @param route the regions that the bytes pass, up to this one
@@ -129,6 +131,7 @@ public final class JobApi {
       Optional<Long> estimatedSeconds,
       Optional<Long> estimatedFullSeconds,
       Optional<Long> storeFreeBytes,
+      Optional<Long> estimatedAddedBytes,
       Optional<KeyCheck> keyCheck,
       Optional<TargetProblem> problem,
       List<RegionId> route,

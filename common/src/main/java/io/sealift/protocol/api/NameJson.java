@@ -3,6 +3,7 @@ package io.sealift.protocol.api;
 import io.sealift.model.AccountId;
 import io.sealift.model.KeyReference;
 import io.sealift.model.RegionId;
+import io.sealift.runtime.json.JsonFlag;
 import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.List;
 import java.util.Map;
@@ -76,12 +77,19 @@ public record NameJson(
    * The estimated lasting cost of each further version, under a rule that keeps all versions.
    *
    * @param regionCount how many regions keep all versions
-   * @param storedBytes in the store of each of these regions
+   * @param storedBytes what the newest version added to the store of each of these regions, on
+   *     average
    * @param backupBytes in the head office's backup
    * @param memoryBytes in the heap of each coordinator
+   * @param upperBound true if the name has only one version, so that {@code storedBytes} is its
+   *     whole size; otherwise absent
    */
   public record VersionCost(
-      int regionCount, long storedBytes, long backupBytes, long memoryBytes) {}
+      int regionCount,
+      long storedBytes,
+      long backupBytes,
+      long memoryBytes,
+      @JsonFlag boolean upperBound) {}
 
   /**
    * A target region of a replication rule.

@@ -19,6 +19,8 @@ import java.util.Optional;
  * @param store absent while no agent runs
  * @param keyProtection absent while no agent runs
  * @param storeFreeBytes exactly 1 PiB for a bucket without a limit
+ * @param storeUsedBytes the space that the files of all its images take, in which a shared file
+ *     counts once; absent until a running agent has measured it
  * @param storeMissing whether the agents cannot find the region's store, so that no image in the
  *     region can be used
  * @param storeUnknown whether the store has snapshots of a lost journal, until a rebuild
@@ -51,6 +53,7 @@ public record RegionJson(
     Optional<KeyProtectionJson> keyProtection,
     long storeFreeBytes,
     long storeTotalBytes,
+    Optional<Long> storeUsedBytes,
     boolean storeMissing,
     boolean storeUnknown,
     KeyRingCondition keyRing,

@@ -78,6 +78,8 @@ public record VersionJson(
    * @param bytesTransferred how many bytes the region has received; absent for an image that a
    *     rebuild discovered
    * @param storedBytes the size of its files, which are compressed; only for a finished image
+   * @param addedBytes the space that storing it took, without the files that it shares with an
+   *     older version; only for a finished image
    */
   @RecordBuilder
   public record VersionCopy(
@@ -92,7 +94,8 @@ public record VersionJson(
       @JsonFlag boolean paused,
       Optional<Long> bytesTotal,
       Optional<Long> bytesTransferred,
-      Optional<Long> storedBytes)
+      Optional<Long> storedBytes,
+      Optional<Long> addedBytes)
       implements VersionJsonVersionCopyBuilder.With {}
 
   /**

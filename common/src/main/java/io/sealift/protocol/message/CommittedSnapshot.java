@@ -88,6 +88,11 @@ public record CommittedSnapshot(
         snapshotId, manifestDigest, dataSegments, plainBytes, storedBytes, Optional.of(bytes));
   }
 
+  /** Returns the space that storing the snapshot took, whether or not it shares files. */
+  public long writtenBytes() {
+    return addedBytes.orElse(storedBytes);
+  }
+
   /** Returns the segments that hold data. */
   public BitSet segments() {
     return BlockBitmap.toBitSet(dataSegments);

@@ -1,6 +1,7 @@
 package io.sealift.protocol.message;
 
 import com.fasterxml.jackson.annotation.JsonEnumDefaultValue;
+import io.soabase.recordbuilder.core.RecordBuilder;
 import java.util.Optional;
 
 /**
@@ -10,13 +11,17 @@ import java.util.Optional;
  * @param singleAgentReason why the region can have only one agent; absent if it can have several
  * @param problem why the store does not work now; absent while it works
  * @param writeProblem why the agent can only read
+ * @param usedBytes the length of all snapshots' files; only from the agent that sweeps the store
  */
+@RecordBuilder
 public record StoreStatus(
     Kind kind,
     String location,
     Optional<UntrustedText> singleAgentReason,
     Optional<UntrustedText> problem,
-    Optional<WriteProblem> writeProblem) {
+    Optional<WriteProblem> writeProblem,
+    Optional<Long> usedBytes)
+    implements StoreStatusBuilder.With {
   /** A store without a known size reports this as its free and its total bytes: 1 PiB. */
   public static final long UNLIMITED_BYTES = 1L << 50;
 
@@ -31,11 +36,17 @@ public record StoreStatus(
 
   public StoreStatus {
     location = TextSanitizer.of(location);
+    usedBytes = usedBytes.filter(bytes -> bytes >= 0);
   }
 
   /** The status of a healthy store in a directory. */
   public static StoreStatus directory(String path) {
     return new StoreStatus(
-        Kind.DIRECTORY, path, Optional.empty(), Optional.empty(), Optional.empty());
+        Kind.DIRECTORY,
+        path,
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        Optional.empty());
   }
 }

@@ -228,6 +228,13 @@ public final class MetricNames {
   @MetricDescription(
       kind = GAUGE,
       unit = "bytes",
+      tags = "region",
+      meaning = "Space that the region's images take in its store. A shared file counts once.")
+  public static final String STORE_USED = "sealift.store.used";
+
+  @MetricDescription(
+      kind = GAUGE,
+      unit = "bytes",
       tags = "account; region",
       meaning = "The account's quota in the region; absent if there is none.")
   public static final String ACCOUNT_QUOTA = "sealift.account.quota";

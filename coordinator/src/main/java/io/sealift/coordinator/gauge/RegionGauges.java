@@ -38,6 +38,8 @@ record RegionGauges(ClusterStateReplica replica, LiveAgents agents, MultiGaugeUp
     RegionJsonMapper.store(alive, false)
         .ifPresent(
             store -> addProblem(MetricNames.STORE_PROBLEM, tags, store.kind(), store.problem()));
+    RegionJsonMapper.usedBytes(alive)
+        .ifPresent(bytes -> gauges.bytes(MetricNames.STORE_USED, tags, bytes));
     Optional<WriteFailureCause> writeFailure =
         RegionJsonMapper.writeProblem(alive).map(WriteProblem::cause);
     for (WriteFailureCause cause : WriteFailureCause.values()) {

@@ -35,7 +35,7 @@ final class CapacityChecks {
   private static final int HEAP_BYTES_PER_JOB = 3 << 10;
 
   /** A rule that keeps all versions, with the bytes that it has recently added to each store. */
-  private record GrowingRule(VersionGrowth growth, long recentBytes) {
+  private record GrowingRule(VersionGrowth growth, Map<RegionId, Long> recentBytes) {
     long images() {
       return growth.versions() * growth.regions().size();
     }
@@ -53,27 +53,31 @@ final class CapacityChecks {
     rules.remove(versions.id());
     Optional<VersionGrowth> growth = VersionGrowth.of(versions, versions.rule().orElseThrow());
     if (growth.isPresent()) {
-      long recentVersions =
-          versions
-              .newestFirst()
-              .limit(Math.max(0, growth.get().versions() - BASELINE_VERSIONS))
-              .takeWhile(
-                  version -> versions.createdAt(version.id()).plus(FORECAST_PERIOD).isAfter(now))
-              .filter(versions::isFinished)
-              .count();
-      rules.put(
-          versions.id(),
-          new GrowingRule(growth.get(), recentVersions * growth.get().storedBytes()));
+      Map<RegionId, Long> recentBytes = new HashMap<>();
+      versions
+          .newestFirst()
+          .limit(Math.max(0, growth.get().versions() - BASELINE_VERSIONS))
+          .takeWhile(version -> versions.createdAt(version.id()).plus(FORECAST_PERIOD).isAfter(now))
+          .filter(versions::isFinished)
+          .map(version -> VersionGrowth.addedBy(versions, version.id(), growth.get().regions()))
+          .forEach(addedBytes -> addAll(addedBytes, recentBytes));
+      rules.put(versions.id(), new GrowingRule(growth.get(), recentBytes));
     }
   }
 
-  /** Returns the rule with the largest versions, of those that keep all versions in the region. */
+  private static void addAll(Map<RegionId, Long> bytes, Map<RegionId, Long> sums) {
+    bytes.forEach((region, count) -> sums.merge(region, count, Long::sum));
+  }
+
+  /**
+   * Returns the rule whose versions add the most, of those that keep all versions in the region.
+   */
   Optional<VersionGrowth> largestIn(ClusterState state, RegionId region) {
     return rules.values().stream()
         .map(GrowingRule::growth)
         .filter(growth ->
             growth.regions().contains(region) && state.names().withRules().contains(growth.name()))
-        .max(Comparator.comparingLong(VersionGrowth::storedBytes));
+        .max(Comparator.comparingLong(growth -> growth.addedBytesIn(region)));
   }
 
   /**
@@ -121,9 +125,7 @@ final class CapacityChecks {
 
   private Optional<ProblemFinding> checkStores(List<RegionJson> regions) {
     Map<RegionId, Long> addedBytes = new HashMap<>();
-    for (GrowingRule rule : rules.values()) {
-      rule.growth().regions().forEach(id -> addedBytes.merge(id, rule.recentBytes(), Long::sum));
-    }
+    rules.values().forEach(rule -> addAll(rule.recentBytes(), addedBytes));
     // The free space of an offline site is unknown.
     List<RegionJson> filling =
         regions.stream()
@@ -151,7 +153,7 @@ final class CapacityChecks {
     Optional<GrowingRule> fastest =
         rules.values().stream()
             .filter(rule -> rule.growth().regions().contains(id))
-            .max(Comparator.comparingLong(GrowingRule::recentBytes));
+            .max(Comparator.comparingLong(rule -> rule.recentBytes().getOrDefault(id, 0L)));
     return Optional.of(warning(ProblemCode.STORE_FILLING, message, detail, fastest));
   }
 

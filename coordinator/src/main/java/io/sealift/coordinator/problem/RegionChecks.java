@@ -37,7 +37,7 @@ import java.util.stream.Stream;
  * Finds the problems of a region's agents, store and keys. They are visible to every caller that
  * may use the region.
  *
- * @param largestRule the rule with the largest versions, of those that keep all in this region
+ * @param largestRule the rule whose versions add the most, of those that keep all in this region
  */
 record RegionChecks(
     ClusterState state,
@@ -271,19 +271,22 @@ record RegionChecks(
     long total = region.storeTotalBytes();
     // No deletion makes room for a version that is larger than the disk.
     long nextVersionBytes =
-        largestRule.map(VersionGrowth::storedBytes).filter(bytes -> bytes <= total).orElse(0L);
+        largestRule
+            .map(rule -> rule.addedBytesIn(region.region()))
+            .filter(bytes -> bytes <= total)
+            .orElse(0L);
     if (free < total * NEARLY_FULL_FRACTION || free < nextVersionBytes) {
       ProblemFinding finding = add(ProblemCode.STORE_NEARLY_FULL, "The store of %s is almost full");
       largestRule.ifPresent(rule ->
           finding.forAdministrators(
-              "The rule of %s in account %s keeps all versions, and the newest takes %s."
+              "The rule of %s in account %s keeps all versions, and the newest added %s."
                   .formatted(
                       rule.name().name(),
                       rule.name().account(),
-                      ByteSize.formatRounded(rule.storedBytes()))));
+                      ByteSize.formatRounded(rule.addedBytesIn(region.region())))));
       finding
           .detail(
-              "Only %s is left for images, and larger copies are refused. Keep fewer versions with --keep, delete images, or add space."
+              "Only %s is left for images, and copies that add more are refused. Keep fewer versions with --keep, delete images, or add space."
                   .formatted(ByteSize.formatRounded(free)))
           .remedy(
               Remedy.of("to delete all but the newest N", "image replicate", "NAME", "--keep", "N"))

@@ -33,6 +33,7 @@ import io.sealift.protocol.api.KeyJson;
 import io.sealift.protocol.api.OperationJson;
 import io.sealift.protocol.api.OperationState;
 import io.sealift.protocol.api.SnapshotJson;
+import io.sealift.protocol.message.CommittedSnapshot;
 import io.sealift.protocol.message.KeyDescription;
 import java.time.Instant;
 import java.util.Comparator;
@@ -291,6 +292,7 @@ public record CatalogReader(ProgressAggregator progress, LiveAgents agents) {
                 id,
                 snapshot.geometry().sizeBytes(),
                 state.segments().storedBytes(id),
+                snapshot.committed().map(CommittedSnapshot::writtenBytes),
                 snapshot.digest()));
   }
 }

@@ -379,6 +379,7 @@ public record ImageNameReader(CatalogReader catalog, JobReader jobs, CatalogPoli
         .bytesTotal(total)
         .bytesTransferred(
             total.isPresent() && isKnown ? Optional.of(transferredBytes) : Optional.empty())
+        .addedBytes(total.flatMap(any -> ImageJson.ImageDisk.totalAddedBytes(imageJson.disks())))
         .storedBytes(
             total.map(any ->
                 imageJson.disks().stream().mapToLong(ImageJson.ImageDisk::storedBytes).sum()))

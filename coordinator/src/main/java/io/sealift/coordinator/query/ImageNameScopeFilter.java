@@ -96,6 +96,7 @@ public record ImageNameScopeFilter(AccessScope scope) {
             .bytesTotal(json.bytesTotal())
             .bytesTransferred(json.bytesTransferred())
             .storedBytes(json.storedBytes())
+            .addedBytes(json.addedBytes())
             .build();
   }
 }

@@ -93,6 +93,11 @@ public final class RegionJsonMapper {
                 writeProblem(agents).map(WriteProblem::describe)));
   }
 
+  /** Returns the store's use, which only one of a region's agents measures. */
+  public static Optional<Long> usedBytes(List<AgentRegistered> agents) {
+    return agents.stream().flatMap(agent -> agent.storeStatus().usedBytes().stream()).findFirst();
+  }
+
   /**
    * Returns the first reported failure to write a store, key ring or audit log, such as a full
    * disk. Empty if all these agents can write.

@@ -94,6 +94,7 @@ public record RegionReader(LiveAgents agents, ProgressAggregator progress) {
         .keyProtection(RegionJsonMapper.keyProtection(state, liveAgents, accountFilter))
         .storeFreeBytes(latestRegistration.map(AgentRegistered::storeFreeBytes).orElse(0L))
         .storeTotalBytes(latestRegistration.map(AgentRegistered::storeTotalBytes).orElse(0L))
+        .storeUsedBytes(RegionJsonMapper.usedBytes(liveAgents))
         .storeMissing(RegionStore.isMissing(state, region))
         .storeUnknown(PreexistingSnapshotsMarker.isIn(state, region))
         .keyRing(keyRing.condition())

@@ -129,6 +129,7 @@ class PeerPublisherTest {
             "s3://images",
             Optional.of(new UntrustedText("no conditional writes")),
             Optional.empty(),
+            Optional.empty(),
             Optional.empty());
     agents.recordRegistration(agent(shop(2)).withStoreStatus(singleAgentStore), now);
     step(true);

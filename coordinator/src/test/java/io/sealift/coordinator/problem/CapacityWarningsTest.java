@@ -91,6 +91,20 @@ final class CapacityWarningsTest extends ProblemsFixture {
   }
 
   @Test
+  void versionsThatShareTheirFilesCountWithWhatTheyAdd() throws Exception {
+    api.replica
+        .read(state -> state.all(Snapshot.class, Snapshot.KIND))
+        .forEach(
+            disk -> api.cluster.put(disk.committed(disk.committed().orElseThrow().adding(10), 0)));
+
+    free(70, 500);
+    assertThat(listed(ADMIN_KEY)).isEmpty();
+
+    free(69, 500);
+    assertThat(listed(ADMIN_KEY)).containsExactly("STORE_FILLING cluster");
+  }
+
+  @Test
   void theWarningEndsWhereOldVersionsAreDeleted() throws Exception {
     free(699);
 

@@ -57,12 +57,13 @@ public final class Heartbeat implements AutoCloseable {
     attempts.progressMessage(agent.agentId(), agent.region()).ifPresent(reporter::sendBestEffort);
     AgentRegistered registration = registrationSupplier.get();
     // Wake a resting agent if its registration has changed. Ignore the timestamp, the view, and
-    // the free and total disk space (the total also varies on ZFS).
+    // the store's space (the total also varies on ZFS).
     var normalizedRegistration =
         Optional.of(
             registration
                 .withAt(Instant.EPOCH)
                 .withSeen(Optional.empty())
+                .withStoreStatus(registration.storeStatus().withUsedBytes(Optional.empty()))
                 .withStoreFreeBytes(0)
                 .withStoreTotalBytes(Long.signum(registration.storeTotalBytes())));
     if (!normalizedRegistration.equals(lastRegistration)) {

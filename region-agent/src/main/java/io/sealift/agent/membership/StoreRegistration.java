@@ -116,7 +116,8 @@ public final class StoreRegistration implements AutoCloseable {
           location.toString(),
           Optional.empty(),
           problem.map(UntrustedText::new),
-          writability.problem());
+          writability.problem(),
+          Optional.empty());
     }
     return new StoreStatus(
         StoreStatus.Kind.S3,
@@ -126,7 +127,8 @@ public final class StoreRegistration implements AutoCloseable {
                 protection.kind() == KeyProtection.Kind.VAULT)
             .map(UntrustedText::new),
         problem.map(UntrustedText::new),
-        writability.problem());
+        writability.problem(),
+        Optional.empty());
   }
 
   /**

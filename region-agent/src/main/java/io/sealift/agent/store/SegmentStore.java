@@ -110,11 +110,8 @@ public interface SegmentStore {
    */
   default void requireWritable() throws StoreException {}
 
-  /**
-   * Returns the store's garbage collection, which deletes unreferenced segment files. One thread
-   * may run it repeatedly. Errors are logged, not thrown.
-   */
-  Runnable sweeper(OrphanFilePolicy policy);
+  /** Returns the store's garbage collection, which one thread may run repeatedly. */
+  StoreSweeper sweeper(OrphanFilePolicy policy);
 
   /**
    * Returns the store's free and total space.

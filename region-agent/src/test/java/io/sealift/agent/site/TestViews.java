@@ -72,7 +72,7 @@ public final class TestViews {
             .name(name)
             .version(1)
             .status(ImageStatus.AVAILABLE)
-            .disks(List.of(new ImageJson.ImageDisk(snapshot, 1, 1, digest)))
+            .disks(List.of(new ImageJson.ImageDisk(snapshot, 1, 1, Optional.empty(), digest)))
             .tags(Map.of())
             .createdAt(Instant.EPOCH)
             .build();

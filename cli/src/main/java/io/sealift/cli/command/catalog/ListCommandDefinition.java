@@ -205,6 +205,9 @@ public record ListCommandDefinition<A, T>(
             new Column<>("WAITING", RegionJson::waiting),
             new Column<>("STORAGE", RegionHealthText::store),
             new Column<>("KEYS", RegionHealthText::keys),
+            new Column<>(
+                "USED",
+                region -> region.storeUsedBytes().map(QuantityFormat::bytes).orElse("unknown")),
             new Column<>("FREE", region -> RegionHealthText.space(region, region.storeFreeBytes())),
             new Column<>(
                 "TOTAL", region -> RegionHealthText.space(region, region.storeTotalBytes())),

@@ -379,8 +379,9 @@ public final class ImageReplicateCommand extends ClientCommand {
 
   private void printCost(NameJson.VersionCost cost) {
     commandOutput.line(
-        "each version adds %s per region (%s); --keep N deletes old ones"
+        "each version adds %s %s per region (%s); --keep N deletes old ones"
             .formatted(
+                cost.upperBound() ? "up to" : "about",
                 QuantityFormat.bytes(cost.storedBytes()),
                 Plurals.of(cost.regionCount(), "region")));
     commandOutput.line(

@@ -115,7 +115,8 @@ final class ImageVersionTable {
    * is empty.
    */
   private TerminalTable table(List<String> regions, Instant now, int labelLength) {
-    List<String> header = new ArrayList<>(List.of("NAME", "VERSION", "CREATED", "SIZE", "STORED"));
+    List<String> header =
+        new ArrayList<>(List.of("NAME", "VERSION", "CREATED", "SIZE", "STORED", "ADDED"));
     header.addAll(regions.isEmpty() && !rows.isEmpty() ? List.of("REGIONS") : regions);
     header.addAll(labelLength > 0 ? List.of("LABEL") : List.of());
     List<List<String>> lines = new ArrayList<>();
@@ -127,7 +128,8 @@ final class ImageVersionTable {
                   version(row.version()),
                   QuantityFormat.age(row.version().createdAt(), now),
                   QuantityFormat.bytes(row.version().sizeBytes()),
-                  stored(row)));
+                  stored(row),
+                  added(row)));
       line.addAll(
           regions.isEmpty()
               ? List.of(summary(row))
@@ -151,6 +153,15 @@ final class ImageVersionTable {
     return row.copies().values().stream()
         .flatMap(copy -> copy.storedBytes().stream())
         .max(Long::compare)
+        .map(QuantityFormat::bytes)
+        .orElse("-");
+  }
+
+  /** Formats the least that the version added, because a new site or a bucket stores it whole. */
+  private static String added(Row row) {
+    return row.copies().values().stream()
+        .flatMap(copy -> copy.addedBytes().stream())
+        .min(Long::compare)
         .map(QuantityFormat::bytes)
         .orElse("-");
   }

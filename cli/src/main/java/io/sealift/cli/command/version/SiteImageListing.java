@@ -92,6 +92,7 @@ record SiteImageListing(SiteImageCatalog catalog, Optional<String> search) {
             .progress(image.progress())
             .keyName(image.keyName())
             .reason(image.statusReason())
+            .addedBytes(ImageJson.ImageDisk.totalAddedBytes(image.disks()))
             .storedBytes(
                 Optional.of(
                     image.disks().stream().mapToLong(ImageJson.ImageDisk::storedBytes).sum()))

@@ -31,9 +31,12 @@ class ImageListTest extends WithCoordinator {
 
     assertThat(run("image list").out().lines())
         .containsExactly(
-            "NAME  VERSION             CREATED  SIZE     STORED    north  south         west",
-            "web   2                   3 h ago  1.0 MiB  16.4 KiB  ok     waiting       25 %",
-            "web   1 (latest, pinned)  3 h ago  1.0 MiB  16.4 KiB  ok     key disabled  ok",
+            "NAME  VERSION             CREATED  SIZE     STORED    ADDED     north  south        "
+                + " west",
+            "web   2                   3 h ago  1.0 MiB  16.4 KiB  16.4 KiB  ok     waiting      "
+                + " 25 %",
+            "web   1 (latest, pinned)  3 h ago  1.0 MiB  16.4 KiB  16.4 KiB  ok     key disabled "
+                + " ok",
             "",
             "web goes to south=prod, west; keeps all versions",
             "web is behind in south (2 versions), west (1 version)",

@@ -81,23 +81,40 @@ class ImageVersionTableTest extends WithCoordinator {
   }
 
   @Test
+  void aVersionShowsTheLeastThatItAddedOrWhatItAddedInOneRegion() {
+    imported("web");
+    json("image copy web --to south");
+    proxy.alter(
+        "GET /v1/names",
+        answer -> {
+          if (answer.at("/names/0/versions/0/regions/0") instanceof ObjectNode north) {
+            north.put("addedBytes", 2048);
+          }
+        });
+
+    assertThat(run("image list").out()).contains("16.4 KiB  2.0 KiB");
+    assertThat(run("image list --region south").out()).contains("16.4 KiB  16.4 KiB");
+    assertThat(run("image show web --region south").out()).containsPattern("Added:? +16.4 KiB");
+  }
+
+  @Test
   void aScriptGetsTheWholeLabel() throws IOException {
     assertThat(printed(Integer.MAX_VALUE, "south").get(1)).endsWith("ok     " + COMMIT);
   }
 
   @Test
   void aLabelIsShortenedFirst() throws IOException {
-    List<String> lines = printed(79, "south");
+    List<String> lines = printed(89, "south");
 
     assertThat(lines.get(0)).contains("north  south");
-    assertThat(lines.get(1)).hasSize(79).contains("  0123456789").endsWith("…");
+    assertThat(lines.get(1)).hasSize(89).contains("  0123456789").endsWith("…");
   }
 
   @Test
   void regionsThatDoNotFitAreSummedUp() throws IOException {
-    List<String> lines = printed(69, "eu-frankfurt,ap-singapore");
+    List<String> lines = printed(79, "eu-frankfurt,ap-singapore");
 
-    assertThat(lines.get(1)).hasSize(69).contains("3 of 3 ok");
+    assertThat(lines.get(1)).hasSize(79).contains("3 of 3 ok");
   }
 
   @Test

@@ -157,7 +157,7 @@ class VersionCommandsTest extends WithCoordinator {
 
     assertThat(run("image replicate web --to south --dry-run").out())
         .contains(
-            "each version adds 16.4 KiB per region (2 regions); --keep N",
+            "each version adds up to 16.4 KiB per region (2 regions); --keep N",
             "10.0 KiB of memory and 520 B of backup");
     assertThat(run("image replicate web --to south --keep 3").out()).doesNotContain("each version");
   }

@@ -102,7 +102,7 @@ public final class SegmentIndex {
         .orElseGet(() -> totalsOf(snapshot.snapshotId()).storedBytes);
   }
 
-  /** Sums the sizes of these snapshots' files, in bytes. A copy of them needs about as much. */
+  /** Sums the sizes of these snapshots' files, in bytes, as if they shared none. */
   public long totalStoredBytes(Collection<Snapshot> disks) {
     return disks.stream().mapToLong(this::storedBytesOf).sum();
   }

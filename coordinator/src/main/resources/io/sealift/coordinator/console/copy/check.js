@@ -20,7 +20,7 @@ function lineOf(parts) {
   const bad = parts.find(({ problem }) => problem);
   if (bad) return { tone: 'bad', text: problemText(bad.problem) };
   if (parts.every(({ present }) => present)) return { tone: 'good', text: t('plan.present'), isPresent: true };
-  if (free !== undefined && parts.length > 1 && sum('bytes') > free) return { tone: 'bad', text: t('problem.NO_SPACE') };
+  if (free !== undefined && parts.length > 1 && sum('estimatedAddedBytes') > free) return { tone: 'bad', text: t('problem.NO_SPACE') };
   if (free === undefined) return { tone: 'warn', text: t('plan.noagent') };
   const place = Math.max(...parts.map(({ queuePlace }) => queuePlace));
   return {

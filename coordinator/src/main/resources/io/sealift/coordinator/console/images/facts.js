@@ -16,10 +16,16 @@ const sum = (disks, field) => disks.reduce((total, disk) => total + disk[field],
 
 export const Size = ({ disks }) => html`<span class="number">${bytes(sum(disks, 'sizeBytes'))}</span>`;
 
-/** The space that the disks take in one region's store. It is unknown until they are finished. */
+/** The space that the disks would take alone in one region's store. It is unknown until they are finished. */
 export function Stored({ disks }) {
   const stored = sum(disks, 'storedBytes');
   return html`<span class="number" title=${t('image.stored.what')}>${stored > 0 ? bytes(stored) : '–'}</span>`;
+}
+
+/** The space that storing the disks took, without the files that they share with an older version. */
+export function Added({ disks }) {
+  const added = sum(disks, 'addedBytes');
+  return html`<span class="number" title=${t('image.added.what')}>${added > 0 ? bytes(added) : '–'}</span>`;
 }
 
 /** The key of an image or a snapshot. Only the owner can see it. The ID stands for a key without a name. */

@@ -15,7 +15,7 @@ import { Table } from '../parts/table.js';
 import { isReadable, UseDialog } from '../use/dialog.js';
 import { VersionStatus, versionsAddress } from '../versions/facts.js';
 import { Copies } from './copies.js';
-import { isMade, Key, Size, Source, Status, Stored } from './facts.js';
+import { Added, isMade, Key, Size, Source, Status, Stored } from './facts.js';
 import { Holds } from './holds.js';
 import { DeleteImage } from './remove.js';
 import { ImageSharing } from './sharing.js';
@@ -120,6 +120,7 @@ const DISKS = () => [
 const Facts = ({ image, isOwn }) => html`<dl class="facts">
   <div><dt>${t('images.size')}</dt><dd><${Size} disks=${image.disks} /></dd></div>
   <div><dt>${t('image.stored')}</dt><dd><${Stored} disks=${image.disks} /></dd></div>
+  <div><dt>${t('image.added')}</dt><dd><${Added} disks=${image.disks} /></dd></div>
   <div><dt>${t('key')}</dt><dd><${Key} ...${image} /></dd></div>
   <div><dt>${t('images.created')}</dt><dd><${When} at=${image.createdAt} /></dd></div>
   <div><dt>${t('image.owner')}</dt><dd>${image.owner}</dd></div>

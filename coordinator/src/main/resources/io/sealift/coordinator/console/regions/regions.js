@@ -2,6 +2,7 @@
 import { html } from '../html.js';
 import { address } from '../address.js';
 import { api, overseen } from '../api.js';
+import { bytes } from '../format.js';
 import { t } from '../texts.js';
 import { Alert, Empty, failureText, Heading, Loading } from '../parts/basics.js';
 import { usePolled } from '../parts/polled.js';
@@ -98,6 +99,7 @@ const COLUMNS = () => [
   { id: 'name', label: t('region'), cell: (region) => html`<${Name} ...${region} />` },
   { id: 'status', label: t('images.state'), cell: (region) => html`<${Online} ...${region} />` },
   { id: 'behind', label: t('versions'), cell: (region) => html`<${Behind} ...${region} />` },
+  { id: 'used', label: t('regions.images'), align: 'end', isRare: true, only: 'table', cell: ({ storeUsedBytes }) => storeUsedBytes !== undefined && bytes(storeUsedBytes) },
   { id: 'space', label: t('regions.space'), cell: (region) => region.storeTotalBytes > 0 && html`<${Space} ...${region} />` },
   { id: 'link', label: t('regions.link'), cell: (region) => region.agents > 0 && html`<${LinkSummary} ...${region} />` },
   programColumn(),

@@ -3,9 +3,9 @@ import { html } from '../html.js';
 import { address } from '../address.js';
 import { bytes } from '../format.js';
 import { t } from '../texts.js';
-import { Stored } from '../images/facts.js';
+import { Added, Stored } from '../images/facts.js';
 import { Icon, When } from '../parts/basics.js';
-import { CopyState, storedCopy, VersionStatus } from './facts.js';
+import { CopyState, leastAddedCopy, storedCopy, VersionStatus } from './facts.js';
 
 // Each region gets a column while their names, or the states below them, have this many characters together.
 const ROOM = 36;
@@ -50,6 +50,7 @@ export const factColumns = () => [
   { id: 'created', label: t('images.created'), isLabelled: true, cell: ({ version }) => html`<${When} at=${version.createdAt} />` },
   { id: 'size', label: t('images.size'), align: 'end', isRare: true, only: 'table', cell: ({ version }) => bytes(version.sizeBytes) },
   { id: 'stored', label: t('image.stored'), align: 'end', isRare: true, only: 'table', cell: ({ version }) => html`<${Stored} disks=${storedCopy(version)} />` },
+  { id: 'added', label: t('image.added'), align: 'end', isRare: true, only: 'table', cell: ({ version }) => html`<${Added} disks=${leastAddedCopy(version)} />` },
 ];
 
 /** The regions that have a copy of these names, sorted. */

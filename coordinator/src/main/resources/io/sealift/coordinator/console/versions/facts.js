@@ -34,6 +34,9 @@ export const isMoving = ({ versions }) => versions.some(({ regions }) => regions
 /** The stored bytes of one copy, as disks for `Stored`. Only finished copies have them, and they hardly differ. */
 export const storedCopy = ({ regions }) => regions.filter(({ storedBytes }) => storedBytes !== undefined).slice(0, 1);
 
+/** The copy that added the least, as disks for `Added`. A new site or a bucket stores the version whole. */
+export const leastAddedCopy = ({ regions }) => regions.filter(({ addedBytes }) => addedBytes !== undefined).sort((one, other) => one.addedBytes - other.addedBytes).slice(0, 1);
+
 const MOST_NAMED = 4;
 
 /** A few names, and how many more there are. */

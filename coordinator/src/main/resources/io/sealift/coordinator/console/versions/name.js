@@ -5,7 +5,7 @@ import { address } from '../address.js';
 import { api } from '../api.js';
 import { duration, moment, readable, sentText } from '../format.js';
 import { t } from '../texts.js';
-import { Key, Size, Stored } from '../images/facts.js';
+import { Added, Key, Size, Stored } from '../images/facts.js';
 import { DropShare, NameSharing } from '../images/sharing.js';
 import { ImportButton } from '../import/button.js';
 import { keyText } from '../keys/names.js';
@@ -18,7 +18,7 @@ import { Remedy } from '../remedies/remedy.js';
 import { columnForUse } from '../use/dialog.js';
 import { isUsable, useActions, VersionMenu } from './actions.js';
 import { factColumns, Label, regionColumns, regionsOf } from './columns.js';
-import { CopyState, isLeftWaiting, isMoving, isPilot, referenceOf, someOf, storedCopy } from './facts.js';
+import { CopyState, isLeftWaiting, isMoving, isPilot, leastAddedCopy, referenceOf, someOf, storedCopy } from './facts.js';
 import { Hosts } from './hosts.js';
 import { costText } from './rule.js';
 
@@ -131,6 +131,7 @@ function RuleFacts({ allRegions, excluded, regions, keep, keepIn = {}, graceSeco
 const Content = ({ version }) => html`<dl class="facts content">
   <div><dt>${t('images.size')}</dt><dd><${Size} disks=${[version]} /></dd></div>
   <div><dt>${t('version.stored')}</dt><dd><${Stored} disks=${storedCopy(version)} /></dd></div>
+  <div><dt>${t('image.added')}</dt><dd><${Added} disks=${leastAddedCopy(version)} /></dd></div>
   ${version.digest && html`<div><dt>${t('digest')}</dt><dd><${Digest} digest=${version.digest} whole /></dd></div>`}
   <${SignedBy} signatures=${version.signatures} /></dl>`;
 

@@ -169,8 +169,8 @@ function Target({ region, wish, keys, onWish }) {
 }
 
 /** The cost of each further version under a rule that keeps all. */
-export const costText = ({ regionCount, storedBytes, backupBytes, memoryBytes }) => t('rule.cost', {
-  stored: bytes(storedBytes), total: bytes(regionCount * storedBytes), memory: bytes(memoryBytes), backup: bytes(backupBytes) });
+export const costText = ({ regionCount, storedBytes, backupBytes, memoryBytes, upperBound }) => t('rule.cost', {
+  about: t(upperBound ? 'rule.cost.most' : 'rule.cost.about'), stored: bytes(storedBytes), total: bytes(regionCount * storedBytes), memory: bytes(memoryBytes), backup: bytes(backupBytes) });
 
 function Preview({ after: named, copies, deletions, regionDeletions = [] }) {
   const name = (version) => referenceOf(named, { version });

@@ -46,6 +46,7 @@ class DryRunKeyChecksTest {
         Optional.empty(),
         Optional.empty(),
         Optional.empty(),
+        Optional.empty(),
         problem,
         List.of(),
         Optional.empty());

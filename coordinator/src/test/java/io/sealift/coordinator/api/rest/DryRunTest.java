@@ -39,6 +39,7 @@ final class DryRunTest extends WithApi {
             Optional.of(4L),
             Optional.of(14L),
             Optional.of(50L),
+            Optional.of(9L),
             Optional.empty(),
             problem,
             List.of(),
@@ -61,6 +62,7 @@ final class DryRunTest extends WithApi {
             "keyId":"alias/acs/ecs","base":{"id":"m-old","name":"web:1"},\
             "estimatedTransferBytes":5,\
             "estimatedSeconds":4,"estimatedFullSeconds":14,"storeFreeBytes":50,\
+            "estimatedAddedBytes":9,\
             "keyCheck":"UNANSWERED","route":[]}]}\
             """);
     assertThat(api.engine.sent()).allMatch(sent -> sent.conditions().dryRun());

@@ -5,6 +5,7 @@ import io.sealift.agent.store.SegmentStore;
 import io.sealift.agent.store.StoreException;
 import io.sealift.agent.store.StoreLayout;
 import io.sealift.agent.store.StoreSpace;
+import io.sealift.agent.store.StoreSweeper;
 import io.sealift.agent.store.StoredFile;
 import io.sealift.agent.store.TransferCache;
 import io.sealift.agent.store.WritableSegmentFile;
@@ -80,8 +81,8 @@ public final class FileStore implements SegmentStore {
   }
 
   @Override
-  public Runnable sweeper(OrphanFilePolicy policy) {
-    return new OrphanFileSweeper(this, policy);
+  public StoreSweeper sweeper(OrphanFilePolicy policy) {
+    return new OrphanFileSweeper(this, new DirectoryUsage(this, snapshotsDirectory), policy);
   }
 
   @Override

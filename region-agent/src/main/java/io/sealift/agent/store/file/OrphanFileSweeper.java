@@ -3,6 +3,7 @@ package io.sealift.agent.store.file;
 import io.sealift.agent.store.OrphanFilePolicy;
 import io.sealift.agent.store.StoreException;
 import io.sealift.agent.store.StoreLayout;
+import io.sealift.agent.store.StoreSweeper;
 import io.sealift.model.SnapshotId;
 import io.sealift.protocol.message.SegmentFileName;
 import java.nio.file.Path;
@@ -24,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * The garbage collector of a directory store: deletes the segment files that no manifest
  * references. It reads only snapshots that have changed. Confined to one thread at a time.
  */
-final class OrphanFileSweeper implements Runnable {
+final class OrphanFileSweeper implements StoreSweeper {
   private static final Logger LOGGER = LoggerFactory.getLogger(OrphanFileSweeper.class);
 
   /**
@@ -47,6 +48,7 @@ final class OrphanFileSweeper implements Runnable {
   private static final int SWEEPS_PER_LISTING = 180;
 
   private final FileStore store;
+  private final DirectoryUsage usage;
   private final OrphanFilePolicy policy;
 
   // The committed snapshots without stray files, with the time of their last change. They are not
@@ -62,8 +64,15 @@ final class OrphanFileSweeper implements Runnable {
   private Optional<Instant> changedAtLastListing = Optional.empty();
   private long sweepCount;
 
-  OrphanFileSweeper(FileStore store, OrphanFilePolicy policy) {
+  /**
+   * The modification times that the last measurement saw. A change within their precision is
+   * measured when the time is old enough to leave this list.
+   */
+  private List<Optional<Instant>> measuredTimes = List.of();
+
+  OrphanFileSweeper(FileStore store, DirectoryUsage usage, OrphanFilePolicy policy) {
     this.store = store;
+    this.usage = usage;
     this.policy = policy;
   }
 
@@ -86,6 +95,25 @@ final class OrphanFileSweeper implements Runnable {
     policy.inventory().accept(uncommitted);
   }
 
+  @Override
+  public Optional<Long> measureUsedBytes(boolean hasPeers) {
+    try {
+      List<Optional<Instant>> times =
+          new ArrayList<>(List.of(store.changedAt(), changedAtLastListing));
+      for (SnapshotId snapshot : dirtySnapshots) {
+        times.add(store.changedAt(snapshot));
+      }
+      if (!times.equals(measuredTimes)) {
+        usage.markOutdated();
+        measuredTimes = times;
+      }
+      usage.advance();
+    } catch (StoreException e) {
+      LOGGER.atWarn().setCause(e).log("store not measured");
+    }
+    return usage.usedBytes();
+  }
+
   /**
    * Returns the snapshots to examine in this sweep: all that may contain unreferenced files, and a
    * batch of the others that were checked least recently.
@@ -97,7 +125,9 @@ final class OrphanFileSweeper implements Runnable {
         || !changedAt.equals(changedAtLastListing)
         || sweepCount % SWEEPS_PER_LISTING == 0) {
       List<SnapshotId> allSnapshots = store.snapshots();
-      cleanSnapshots.keySet().retainAll(Set.copyOf(allSnapshots));
+      if (cleanSnapshots.keySet().retainAll(Set.copyOf(allSnapshots))) {
+        usage.markOutdated();
+      }
       dirtySnapshots = withoutClean(allSnapshots);
       // Remember the directory's modification time only if it is not recent. Timestamps are coarse,
       // so a snapshot added right now might not change it.

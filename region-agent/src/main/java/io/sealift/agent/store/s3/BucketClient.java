@@ -64,7 +64,7 @@ final class BucketClient implements ConditionalFileStorage, AutoCloseable {
   }
 
   /** The name and modification time of one object in a bucket listing. */
-  record Entry(String name, Instant writtenAt) {}
+  record Entry(String name, Instant writtenAt, long bytes) {}
 
   /** Some bytes of an object, and the length of the whole object. */
   record ObjectRange(ResponseInputStream<?> bytes, long objectBytes) {}
@@ -254,7 +254,10 @@ final class BucketClient implements ConditionalFileStorage, AutoCloseable {
     try {
       for (S3Object object : objects(prefix)) {
         visitor.visit(
-            new Entry(object.key().substring(url.key("").length()), object.lastModified()));
+            new Entry(
+                object.key().substring(url.key("").length()),
+                object.lastModified(),
+                object.size()));
       }
     } catch (SdkException e) {
       throw BucketErrors.of("list", url, e);

@@ -9,6 +9,7 @@ import io.sealift.agent.store.StoreException;
 import io.sealift.agent.store.StoreLayout;
 import io.sealift.agent.store.StoreLocation;
 import io.sealift.agent.store.StoreSpace;
+import io.sealift.agent.store.StoreSweeper;
 import io.sealift.agent.store.StoredFile;
 import io.sealift.agent.store.TransferCache;
 import io.sealift.agent.store.WritableSegmentFile;
@@ -50,6 +51,7 @@ final class BucketStore implements SegmentStore {
   private final boolean isConditional;
   private final Optional<StoreId> storeId;
   private final BucketHealth health;
+  private final BucketUsage usage;
   private final LostObjectDetector lostObjects;
   private final DiskBufferedObjectCache objectCache;
 
@@ -73,6 +75,7 @@ final class BucketStore implements SegmentStore {
     this.isConditional = isConditional;
     this.storeId = location.identity().map(StoreIdentity::storeId);
     this.health = new BucketHealth(bucket);
+    this.usage = new BucketUsage(bucket);
     this.objectCache = new DiskBufferedObjectCache(scratch, SystemRuntime.INSTANCE.monotonic());
     this.lostObjects =
         new LostObjectDetector(health::probeReadWrite, SystemRuntime.INSTANCE.monotonic());
@@ -321,6 +324,7 @@ final class BucketStore implements SegmentStore {
         bucket.delete(name);
       }
     }
+    usage.markChanged(snapshot);
   }
 
   @Override
@@ -335,11 +339,12 @@ final class BucketStore implements SegmentStore {
       bucket.delete(name);
       progress.run();
     }
+    usage.markChanged(snapshot);
     requireMounted();
   }
 
   @Override
-  public Runnable sweeper(OrphanFilePolicy policy) {
-    return new OrphanObjectSweeper(this, bucket, health, policy);
+  public StoreSweeper sweeper(OrphanFilePolicy policy) {
+    return new OrphanObjectSweeper(this, bucket, health, usage, policy);
   }
 }

@@ -3,6 +3,7 @@ package io.sealift.agent.store.s3;
 import io.sealift.agent.store.OrphanFilePolicy;
 import io.sealift.agent.store.StoreException;
 import io.sealift.agent.store.StoreLayout;
+import io.sealift.agent.store.StoreSweeper;
 import io.sealift.model.SnapshotId;
 import io.sealift.protocol.message.SegmentFileName;
 import java.time.Duration;
@@ -18,15 +19,16 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The garbage collector of a bucket store: deletes the segment objects that no manifest references.
- * It lists the bucket at most once an hour. Confined to one thread at a time.
+ * It sweeps at most once an hour. Confined to one thread at a time.
  */
-final class OrphanObjectSweeper implements Runnable {
+final class OrphanObjectSweeper implements StoreSweeper {
   private static final Logger LOGGER = LoggerFactory.getLogger(OrphanObjectSweeper.class);
   private static final Duration SWEEP_INTERVAL = Duration.ofHours(1);
 
   private final BucketStore store;
   private final BucketClient bucket;
   private final BucketHealth health;
+  private final BucketUsage usage;
   private final OrphanFilePolicy policy;
 
   /**
@@ -38,10 +40,15 @@ final class OrphanObjectSweeper implements Runnable {
   private Instant sweptAt = Instant.EPOCH;
 
   OrphanObjectSweeper(
-      BucketStore store, BucketClient bucket, BucketHealth health, OrphanFilePolicy policy) {
+      BucketStore store,
+      BucketClient bucket,
+      BucketHealth health,
+      BucketUsage usage,
+      OrphanFilePolicy policy) {
     this.store = store;
     this.bucket = bucket;
     this.health = health;
+    this.usage = usage;
     this.policy = policy;
   }
 
@@ -56,13 +63,25 @@ final class OrphanObjectSweeper implements Runnable {
     Pass pass = new Pass(now.minus(policy.minStrayAge()));
     try {
       store.requireMounted();
-      bucket.list("", pass::visit);
+      usage.listAll(now, pass::visit);
       pass.endSnapshot();
       cleanObjectCounts = pass.stillClean;
       policy.inventory().accept(pass.uncommitted);
     } catch (StoreException e) {
       LOGGER.atWarn().addKeyValue("reason", e.getMessage()).log("sweep of the store ended early");
     }
+  }
+
+  @Override
+  public Optional<Long> measureUsedBytes(boolean hasPeers) {
+    try {
+      if (health.isReadable()) {
+        usage.update(policy.clock().instant(), hasPeers);
+      }
+    } catch (StoreException e) {
+      LOGGER.atWarn().addKeyValue("reason", e.getMessage()).log("store not measured");
+    }
+    return usage.usedBytes();
   }
 
   /** One pass over the bucket's listing. Holds the objects of only one snapshot at a time. */

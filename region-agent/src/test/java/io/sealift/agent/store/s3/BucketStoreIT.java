@@ -12,6 +12,7 @@ import io.sealift.agent.store.SegmentStoreContract;
 import io.sealift.agent.store.StoreException;
 import io.sealift.agent.store.StoreLayout;
 import io.sealift.agent.store.StoreLocation;
+import io.sealift.agent.store.StoreSweeper;
 import io.sealift.agent.store.StoredFile;
 import io.sealift.agent.store.WritableSegmentFile;
 import io.sealift.agent.testing.S3Server;
@@ -238,13 +239,14 @@ class BucketStoreIT extends SegmentStoreContract {
         };
     List<SnapshotId> reported = new ArrayList<>();
     AtomicReference<Instant> now = new AtomicReference<>(Instant.now());
-    Runnable sweeper =
+    StoreSweeper sweeper =
         store.sweeper(
             new OrphanFilePolicy(named, reported::addAll, Duration.ofMinutes(10), now::get));
     double before = requests("ListObjectsV2");
 
     for (int sweep = 0; sweep < 180; sweep++) {
       sweeper.run();
+      assertThat(sweeper.measureUsedBytes(false)).contains(3L);
       now.updateAndGet(time -> time.plusSeconds(20));
     }
 
@@ -253,6 +255,14 @@ class BucketStoreIT extends SegmentStoreContract {
     assertThat(store.files(SNAPSHOT, 0)).hasSize(2);
     sweeper.run();
     assertThat(store.files(SNAPSHOT, 0)).containsExactly(FILE);
+
+    store.retain(SNAPSHOT, Set.of(FILE));
+    assertThat(sweeper.measureUsedBytes(false)).as("after a commit").contains(2L);
+    store.delete(SNAPSHOT);
+    assertThat(sweeper.measureUsedBytes(false)).as("after a deletion").contains(0L);
+    write(open(), ATTEMPT, new byte[9]);
+    now.updateAndGet(time -> time.plusSeconds(60));
+    assertThat(sweeper.measureUsedBytes(true)).as("after another agent's write").contains(9L);
   }
 
   @Test

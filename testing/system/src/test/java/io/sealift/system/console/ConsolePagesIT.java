@@ -154,7 +154,7 @@ class ConsolePagesIT {
 
     user.choice("us-virginia").locator("input").first().uncheck();
     user.page().locator("#rule-keep").fill("");
-    assertThat(user.page().locator(".preview")).containsText("Each version adds 2");
+    assertThat(user.page().locator(".preview")).containsText("Each version adds about 2");
     user.page().locator("#rule-keep").fill("1");
 
     assertThat(user.page().locator(".preview"))
