@@ -102,6 +102,8 @@ public final class FakeRegions {
   /** The version of the key that wraps the next data keys. */
   public int keyVersion = 1;
 
+  String wrappedBlob = "wrapped";
+
   IdSource ids = () -> Long.toString(1_000_000 + ++drawn);
 
   public FakeRegions() {
@@ -320,7 +322,7 @@ public final class FakeRegions {
     return new PreparedSnapshot(
         id,
         new SealId(SealId.PREFIX + next()),
-        new WrappedKey(new KeyId("key-1"), keyVersion, "wrapped"));
+        new WrappedKey(new KeyId("key-1"), keyVersion, wrappedBlob));
   }
 
   public SegmentReceipt receipt(int segment, AttemptId attempt, long plainBytes) {

@@ -144,6 +144,20 @@ final class FileSharingTest {
   }
 
   @Test
+  void aVersionUnderVaultSharesOnlyWithVersionsUnderVault() {
+    replicated();
+    cluster.wrappedBlob = "dmF1bHQ6djE6AAAA";
+
+    Snapshot first = cluster.state.snapshot(imported().snapshots().getFirst()).orElseThrow();
+
+    assertThat(
+            new SharedFiles(cluster.state)
+                .sharing(first, Optional.of(disk(1, first.region()).snapshotId())))
+        .isEmpty();
+    assertThat(sharingOf(started())).isPresent();
+  }
+
+  @Test
   void anotherNameSharesNothing() {
     replicated();
     Snapshot other =

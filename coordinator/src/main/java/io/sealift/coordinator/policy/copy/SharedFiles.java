@@ -62,6 +62,8 @@ public record SharedFiles(ClusterState state) {
                 .map(PreparedSnapshot::wrappedKey)
                 .filter(
                     its -> its.keyId().equals(key.keyId()) && its.keyVersion() == key.keyVersion())
+                // The older data key opens the shared blocks, so it must be no easier to get.
+                .filter(its -> its.needsVault() == key.needsVault())
                 .isPresent());
   }
 

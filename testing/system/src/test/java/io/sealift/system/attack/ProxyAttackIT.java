@@ -226,7 +226,12 @@ class ProxyAttackIT {
     String name = "newer" + (char) ('a' + imports++);
     String options = " --connections=%d --transfer=%s".formatted(connections, mode);
     Path output = older.write(work.resolve("output.raw"));
-    run(attacked, attack, "import -r north --base=older -n " + name + options, newer);
+    // The list of segments takes one more connection, which gets the first attack too.
+    run(
+        attacked + 1,
+        (number, client, agent) -> attack.on(Math.max(0, number - 1), client, agent),
+        "import -r north --base=older -n " + name + options,
+        newer);
     run(attacked, attack, "export --force " + name + options + " --output", output);
     DiskImages.assertSame(output, newer);
   }
