@@ -38,6 +38,9 @@ class CachedFingerprintsTest {
   private final FakeCoordinator cluster;
   private final Path cache;
 
+  /** The cache as the import left it. The patch has then built it again. */
+  private final byte[] imported;
+
   CachedFingerprintsTest(@TempDir Path directory) throws Exception {
     // The first block becomes empty, so the others have new offsets in the cache. The last one
     // changes.
@@ -52,6 +55,8 @@ class CachedFingerprintsTest {
                     .array());
     cluster = versions.cluster;
     cache = cluster.north.services.store().cache().pagesPath(TwoVersions.NEW);
+    imported = Files.readAllBytes(cache);
+    Files.delete(cache);
     versions.copyTo(cluster.south);
   }
 
@@ -98,6 +103,16 @@ class CachedFingerprintsTest {
     Files.delete(TwoVersions.file(cluster.north, TwoVersions.NEW, 0));
 
     assertThat(copyThird()).isLessThan(BLOCK / 4);
+  }
+
+  @Test
+  void anImportLeavesTheFingerprintsSoThatNoBlockIsReadForTheIndex() throws Exception {
+    Files.write(cache, imported);
+    Files.delete(TwoVersions.file(cluster.north, TwoVersions.NEW, 0));
+    Files.delete(TwoVersions.file(cluster.north, TwoVersions.NEW, 1));
+
+    assertThat(copyThird()).isLessThan(BLOCK / 4);
+    assertThat(cluster.north.spareFiles("draft.")).isEmpty();
   }
 
   @ParameterizedTest

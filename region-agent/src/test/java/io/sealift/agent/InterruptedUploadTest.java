@@ -80,7 +80,7 @@ class InterruptedUploadTest {
   /** Checks the imported bytes, and returns the reported traffic. */
   private long commit() throws Exception {
     SegmentSealed sealed = expect(cluster.south.reporter.last(), SegmentSealed.class);
-    assertThat(cluster.south.spareFiles("")).isEmpty();
+    assertThat(cluster.south.spareFiles("part.")).isEmpty();
     cluster.plans.put(NEW, disk.plan(NEW));
     cluster.commit(cluster.south, disk.plan(NEW), prepared, List.of(sealed.receipt()));
     assertThat(cluster.exported(cluster.south, NEW, GEOMETRY)).isEqualTo(bytes);

@@ -37,6 +37,7 @@ import io.sealift.protocol.message.TaskMessage;
 import io.sealift.protocol.message.TransferMode;
 import io.sealift.protocol.message.WrappedKey;
 import io.sealift.protocol.ticket.TransferTicket;
+import io.sealift.runtime.file.Directories;
 import io.sealift.runtime.schedule.SystemRuntime;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -184,7 +185,7 @@ class PatchedCopyTest extends WithTwoVersions {
   void aSourceThatCannotStoreAPatchSendsItsBlocksUnchanged() throws Exception {
     start(SMALL, TwoVersions::touched);
     Path spare = cluster.north.services.store().cache().directory();
-    Files.delete(spare);
+    Directories.delete(spare);
     Files.createFile(spare);
 
     assertThat(versions.requestsOfCopy())

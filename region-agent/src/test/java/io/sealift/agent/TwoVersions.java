@@ -69,6 +69,8 @@ final class TwoVersions implements AutoCloseable {
     this.source = importedUnderOwnKey(NEW, newer);
     cluster.importKey = KeyReference.DEFAULT;
     cluster.imported(cluster.south, OLD.value(), geometry, older);
+    // The import stands for a copy, which leaves no fingerprints.
+    cluster.south.services.store().cache().deleteFilesOf(OLD);
     cluster.base = Optional.of(OLD);
     cluster.baseAtSource = Optional.of(KEPT);
     cluster.transfer = TransferMode.COMPACT;

@@ -7,11 +7,11 @@ import io.sealift.model.SnapshotGeometry;
  * Encodes the page fingerprints of one block as bytes, for storing and sending. If a patch may also
  * reuse parts of pages, the pages' {@link ContentAnchors} follow the fingerprints.
  */
-final class PageFingerprints {
+public final class PageFingerprints {
   private PageFingerprints() {}
 
   /** Returns the encoded length of one block's fingerprints and anchors, in bytes. */
-  static int length(SnapshotGeometry geometry, ReuseGranularity reuse) {
+  public static int length(SnapshotGeometry geometry, ReuseGranularity reuse) {
     return PageHasher.pageCount(geometry.blockSizeBytes())
         * PageHasher.FINGERPRINT_BYTES
         * (reuse == ReuseGranularity.ANY_BYTES ? 2 : 1);
@@ -26,7 +26,15 @@ final class PageFingerprints {
   static byte[] of(
       DeltaBase base, long position, byte[] plain, PageHasher hasher, ReuseGranularity reuse)
       throws FailureException {
-    int length = base.read(position, plain, 0, plain.length);
+    return of(plain, base.read(position, plain, 0, plain.length), hasher, reuse);
+  }
+
+  /**
+   * Returns the encoded page fingerprints of a block with {@code length} bytes.
+   *
+   * @param plain starts with the block, and has the size of a whole block
+   */
+  public static byte[] of(byte[] plain, int length, PageHasher hasher, ReuseGranularity reuse) {
     int pageCount = PageHasher.pageCount(plain.length);
     byte[] fingerprints =
         new byte

@@ -1,12 +1,8 @@
 package io.sealift.agent.patch;
 
-import io.sealift.agent.envelope.CacheKey;
 import io.sealift.agent.snapshot.SealedCacheFile;
-import io.sealift.agent.snapshot.UnlockedSnapshot;
-import io.sealift.agent.store.TransferCache;
 import io.sealift.blocks.disk.BlockSet;
 import io.sealift.blocks.disk.DiskHashes;
-import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
@@ -26,15 +22,10 @@ final class FingerprintCache implements AutoCloseable {
   /** The offset of each segment's record. Only blocks with data take space. */
   private final Map<Integer, Long> positions = new HashMap<>();
 
-  /** Opens the cache, and closes the snapshot. Without a key, the cache stays empty. */
-  FingerprintCache(
-      TransferCache cache, Optional<CacheKey> key, UnlockedSnapshot snapshot, int bytesPerBlock) {
-    try (snapshot) {
-      Path path = cache.pagesPath(snapshot.manifest().snapshotId());
-      this.diskHashes = snapshot.hashes();
-      this.file =
-          key.map(cacheKey -> new SealedCacheFile(path, cacheKey.fileKey(snapshot.dataKey())));
-    }
+  /** Takes ownership of the file. Without one, the cache stays empty. */
+  FingerprintCache(Optional<SealedCacheFile> file, DiskHashes diskHashes, int bytesPerBlock) {
+    this.file = file;
+    this.diskHashes = diskHashes;
     this.bytesPerBlock = bytesPerBlock;
     long position = 0;
     for (BlockSet blocks : diskHashes.dataBlocks()) {
@@ -73,7 +64,7 @@ final class FingerprintCache implements AutoCloseable {
           Arrays.binarySearch(newNumbers, block) * bytesPerBlock,
           bytesPerBlock);
     }
-    file.get().write(position(sharedBlocks.segment()), record);
+    write(sharedBlocks.segment(), record);
   }
 
   /**
@@ -92,7 +83,12 @@ final class FingerprintCache implements AutoCloseable {
             record,
             Arrays.binarySearch(numbers, block) * bytesPerBlock,
             bytesPerBlock));
-    file.get().write(position(segment), record);
+    write(segment, record);
+  }
+
+  /** Replaces the fingerprints of all data blocks of a segment. */
+  void write(int segment, byte[] record) {
+    file.ifPresent(cacheFile -> cacheFile.write(position(segment), record));
   }
 
   private long position(int segment) {

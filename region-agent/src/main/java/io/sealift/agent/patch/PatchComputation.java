@@ -2,8 +2,10 @@ package io.sealift.agent.patch;
 
 import io.micrometer.core.instrument.Counter;
 import io.sealift.agent.envelope.CacheKey;
+import io.sealift.agent.snapshot.SealedCacheFile;
 import io.sealift.agent.snapshot.SiteCaches;
 import io.sealift.agent.snapshot.StoredDisk;
+import io.sealift.agent.snapshot.UnlockedSnapshot;
 import io.sealift.agent.store.TransferCache;
 import io.sealift.blocks.disk.BlockHashes;
 import io.sealift.blocks.disk.BlockSet;
@@ -22,7 +24,9 @@ import io.sealift.runtime.schedule.InterruptibleWaits;
 import io.sealift.runtime.schedule.RoleRuntime;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -169,8 +173,10 @@ final class PatchComputation {
       try (FingerprintCache baseFingerprints =
           openFingerprintCache(inputs.localBase().orElseThrow(), key, table)) {
         Queue<BlockSet> unread = new ConcurrentLinkedQueue<>(baseHashes.dataBlocks());
+        BitSet equal = newHashes.equalSegments(baseHashes);
         onAllProcessors(
-            workerStop -> fillTable(unread, table, baseFingerprints, newFingerprints, workerStop),
+            workerStop ->
+                fillTable(unread, equal, table, baseFingerprints, newFingerprints, workerStop),
             stop);
       }
       fingerprintsForNextVersion = Optional.of(newFingerprints);
@@ -180,8 +186,13 @@ final class PatchComputation {
 
   private FingerprintCache openFingerprintCache(
       SnapshotId snapshot, Optional<CacheKey> key, FingerprintTable table) throws FailureException {
-    return new FingerprintCache(
-        dependencies.cache(), key, inputs.snapshots().openCached(snapshot), table.bytesPerBlock());
+    try (UnlockedSnapshot unlocked = inputs.snapshots().openCached(snapshot)) {
+      Path path = dependencies.cache().pagesPath(snapshot);
+      return new FingerprintCache(
+          key.map(cacheKey -> new SealedCacheFile(path, cacheKey.fileKey(unlocked.dataKey()))),
+          unlocked.hashes(),
+          table.bytesPerBlock());
+    }
   }
 
   private FingerprintTable newTable(DiskHashes baseHashes, Optional<CacheKey> key)
@@ -205,6 +216,7 @@ final class PatchComputation {
    */
   private void fillTable(
       Queue<BlockSet> unread,
+      BitSet equalSegments,
       FingerprintTable table,
       FingerprintCache baseFingerprints,
       FingerprintCache newFingerprints,
@@ -218,6 +230,10 @@ final class PatchComputation {
         // Borrow from the buffer pool only as a semaphore, to limit how many processors all patches
         // use together.
         dependencies.pool().lenderFor(stop).lend(_ -> table.add(blocks, fingerprints, base, stop));
+        if (equalSegments.get(blocks.segment())) {
+          newFingerprints.write(blocks.segment(), fingerprints);
+          continue;
+        }
         Optional<BlockHashes> hashes = base.hashes(blocks.segment());
         if (hashes.isPresent()) {
           // A damaged segment of the newer disk must fail only its own patch file.

@@ -10,6 +10,7 @@ import io.sealift.agent.attempt.StageTimer;
 import io.sealift.agent.attempt.StopPolicy;
 import io.sealift.agent.envelope.SegmentHead;
 import io.sealift.agent.kms.KeyAuditContext;
+import io.sealift.agent.patch.ImportedFingerprints;
 import io.sealift.agent.server.PendingTransferRegistry.AnnouncedTransfer;
 import io.sealift.agent.snapshot.DeltaBaseProvider;
 import io.sealift.agent.snapshot.EncryptingSegmentWriter;
@@ -25,6 +26,7 @@ import io.sealift.agent.transfer.HttpRefusalException;
 import io.sealift.blocks.disk.BlockHashes;
 import io.sealift.blocks.disk.BlockSet;
 import io.sealift.blocks.disk.DiskHashes;
+import io.sealift.blocks.disk.SegmentWriter;
 import io.sealift.blocks.disk.VerifiedBlockBuffer;
 import io.sealift.blocks.patch.DeltaBase;
 import io.sealift.blocks.patch.FingerprintHelpers;
@@ -264,7 +266,12 @@ public final class UploadHandler {
                 file,
                 StageTimer.unreported(dependencies.runtime()),
                 upload.receivedBytes())) {
-      receive(upload, target, writer);
+      // A later version gets its fingerprints from the patch against its older version.
+      Optional<ImportedFingerprints.Draft> fingerprints =
+          upload.ticket().sharing().isPresent()
+              ? Optional.empty()
+              : new ImportedFingerprints(unfinishedSnapshots.caches(), target).draft(blocks);
+      receive(upload, target, writer, fingerprints);
       SegmentReceipt receipt = writer.finish(attempt);
       upload.context().check();
       upload.transfer().stop().check();
@@ -278,6 +285,7 @@ public final class UploadHandler {
             409, "another upload of the segment was faster; send it again");
       }
       file.complete();
+      fingerprints.ifPresent(ImportedFingerprints.Draft::save);
       return receipt;
     } finally {
       reservations.release(upload.ticket().account(), blocks.bytes());
@@ -322,7 +330,11 @@ public final class UploadHandler {
     return Optional.empty();
   }
 
-  private void receive(Upload upload, UnfinishedSnapshot target, EncryptingSegmentWriter writer)
+  private void receive(
+      Upload upload,
+      UnfinishedSnapshot target,
+      EncryptingSegmentWriter writer,
+      Optional<ImportedFingerprints.Draft> fingerprints)
       throws FailureException {
     TransferMode mode = upload.transfer().mode();
     TransferTicket.Upload ticket = upload.ticket();
@@ -334,9 +346,14 @@ public final class UploadHandler {
     ChannelSegmentSource source = upload.source();
     try (DeltaBase deltaBase = bases.on(auditContext).open(base, ticket.geometry());
         VerifiedBlockBuffer buffer = new VerifiedBlockBuffer(ticket.geometry().blockSizeBytes())) {
+      SegmentWriter counting = progress.counting(writer);
       SegmentReceiver receiver =
           new SegmentReceiver(
-              dependencies.runtime(), source.hashes(), progress.counting(writer), buffer, progress);
+              dependencies.runtime(),
+              source.hashes(),
+              fingerprints.map(draft -> draft.recording(counting)).orElse(counting),
+              buffer,
+              progress);
       receiver.skip(writer.baseBlocks());
       target.resume(upload.context().attempt(), writer, receiver);
       receiver.reuseLocalBlocks(deltaBase);

@@ -48,7 +48,7 @@ public final class UnfinishedSnapshot implements AutoCloseable {
     return store;
   }
 
-  SnapshotId id() {
+  public SnapshotId id() {
     return id;
   }
 

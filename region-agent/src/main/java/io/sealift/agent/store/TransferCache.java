@@ -168,6 +168,11 @@ public final class TransferCache {
     return directory.resolve(PATCH_PREFIX + snapshot + "." + segment + "." + baseName);
   }
 
+  /** Returns the path at which an upload leaves its page fingerprints until the commit. */
+  public Path pagesDraftPath(SnapshotId snapshot, int segment) {
+    return directory.resolve(DRAFT_PREFIX + PAGES_PREFIX + snapshot + "." + segment);
+  }
+
   /** Returns the path of the file with a snapshot's page fingerprints. */
   public Path pagesPath(SnapshotId snapshot) {
     return directory.resolve(PAGES_PREFIX + snapshot);

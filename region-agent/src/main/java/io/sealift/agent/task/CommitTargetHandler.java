@@ -8,6 +8,7 @@ import io.sealift.agent.envelope.ManifestCodec;
 import io.sealift.agent.envelope.Salts;
 import io.sealift.agent.envelope.SealedManifestField;
 import io.sealift.agent.envelope.UnverifiedManifest;
+import io.sealift.agent.patch.ImportedFingerprints;
 import io.sealift.agent.snapshot.StoredSegment;
 import io.sealift.agent.snapshot.UnfinishedSnapshot;
 import io.sealift.agent.snapshot.UnfinishedSnapshots;
@@ -66,6 +67,7 @@ public record CommitTargetHandler(UnfinishedSnapshots unfinishedSnapshots)
       // Check the digest: nothing else verifies an import, or detects an omitted segment.
       DiskHashes hashes = new DiskHashes(toCommit.plan().geometry(), segments);
       hashes.require(toCommit.plan().digest());
+      new ImportedFingerprints(unfinishedSnapshots.caches(), target).collect(hashes);
       return ManifestCodec.encode(
           new Manifest(
               unfinishedSnapshots.region(),
