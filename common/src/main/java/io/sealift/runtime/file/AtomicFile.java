@@ -8,7 +8,9 @@ import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
@@ -17,6 +19,7 @@ import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.Set;
 import java.util.UUID;
+import java.util.regex.Pattern;
 
 /**
  * Replaces whole files: a reader sees either the old or the new content. On return, the new content
@@ -31,6 +34,8 @@ public final class AtomicFile {
 
   private static final Set<PosixFilePermission> PUBLIC =
       PosixFilePermissions.fromString("rw-r--r--");
+
+  private static final int MAX_CREATE_ROUNDS = 20;
 
   private AtomicFile() {}
 
@@ -89,11 +94,14 @@ public final class AtomicFile {
   public static boolean create(Path file, byte[] bytes, FileAttribute<?>... attributes)
       throws IOException {
     RootPathChecks.requireSafeLocation(Directories.parentOf(file));
-    Path temporary = file.resolveSibling("." + file.getFileName() + "." + UUID.randomUUID());
-    boolean created = true;
+    boolean created = false;
     try {
-      writeAndSync(temporary, output -> write(output, bytes), attributes);
-      Files.createLink(file, temporary);
+      for (int round = 0; !created; round++) {
+        if (round == MAX_CREATE_ROUNDS) {
+          throw new FileSystemException(file.toString(), null, "other processes keep creating it");
+        }
+        created = tryCreate(file, bytes, attributes);
+      }
     } catch (FileAlreadyExistsException e) {
       created = false;
     } catch (IOException e) {
@@ -101,13 +109,42 @@ public final class AtomicFile {
       if (!Files.exists(file)) {
         throw e;
       }
-      created = false;
-    } finally {
-      Files.deleteIfExists(temporary);
     }
     // Sync even if the file existed: the other process may have died before its own sync.
     Directories.sync(Directories.parentOf(file));
     return created;
+  }
+
+  /** Returns false if another process has deleted this one's temporary file. */
+  private static boolean tryCreate(Path file, byte[] bytes, FileAttribute<?>... attributes)
+      throws IOException {
+    String prefix = "." + file.getFileName() + ".";
+    Path temporary = file.resolveSibling(prefix + UUID.randomUUID());
+    try {
+      writeAndSync(temporary, output -> write(output, bytes), attributes);
+      if (!HardLinks.tryCreate(file, temporary)) {
+        // A rename would replace a file that appears after its check. So first delete the temporary
+        // files of all rivals: each of them has then renamed its file already, or never will. A
+        // lock would let a frozen process block the others.
+        for (Path other : Directories.list(Directories.parentOf(file))) {
+          String name = String.valueOf(other.getFileName());
+          if (name.matches(Pattern.quote(prefix) + "[-0-9a-f]{36}")
+              && !other.endsWith(temporary.getFileName())
+              && !Files.notExists(temporary)) {
+            Files.deleteIfExists(other);
+          }
+        }
+        Files.move(temporary, file);
+      }
+      return true;
+    } catch (NoSuchFileException e) {
+      if (!Files.isDirectory(Directories.parentOf(file))) {
+        throw e;
+      }
+      return false;
+    } finally {
+      Files.deleteIfExists(temporary);
+    }
   }
 
   private static int write(OutputStream output, byte[] bytes) throws IOException {

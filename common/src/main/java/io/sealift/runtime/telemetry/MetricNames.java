@@ -127,7 +127,7 @@ public final class MetricNames {
 
   @MetricDescription(
       kind = COUNTER,
-      tags = "operation: GetObject, PutObject, DeleteObject, ListObjectsV2",
+      tags = "operation: GetObject, PutObject, CopyObject, DeleteObject, ListObjectsV2",
       meaning = "Requests of this agent to its S3 server, including repeated ones.")
   public static final String S3_REQUESTS = "sealift.s3.requests";
 

@@ -146,7 +146,8 @@ public interface SegmentStore {
 
   /**
    * Starts a file for one attempt at one segment of a prepared snapshot. Its bytes are also in the
-   * {@linkplain #cache transfer cache}, so that a later attempt can use them.
+   * {@linkplain #cache transfer cache}, so that a later attempt can use them, except in a directory
+   * without hard links.
    *
    * @throws StoreException with {@code STORE_FAILED} if the snapshot is not prepared, or was
    *     deleted
@@ -160,7 +161,7 @@ public interface SegmentStore {
    * {@link #syncLinks} before you report it.
    *
    * @param stop is checked during a copy
-   * @return false if the file is gone
+   * @return false if the file is gone, or if the store cannot copy files by itself
    * @throws FailureException as {@link WritableSegmentFile#complete} does, or with {@code
    *     SOURCE_CORRUPT} if the file cannot be read
    */
@@ -170,7 +171,7 @@ public interface SegmentStore {
   /**
    * Makes the snapshot's linked files durable.
    *
-   * @throws StoreException with {@code STORE_FAILED} if the snapshot was deleted
+   * @throws StoreException with {@code STORE_FAILED} if that fails, as it may after a deletion
    */
   default void syncLinks(SnapshotId snapshot) throws StoreException {}
 

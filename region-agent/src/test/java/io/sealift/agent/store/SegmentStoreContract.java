@@ -6,15 +6,24 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.sealift.agent.snapshot.ShuffledSegment;
 import io.sealift.model.AttemptId;
 import io.sealift.model.FailureCode;
+import io.sealift.model.FailureException;
 import io.sealift.model.SnapshotId;
+import io.sealift.model.StopSignal;
 import io.sealift.protocol.message.SegmentFileName;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CyclicBarrier;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -23,10 +32,20 @@ import org.junit.jupiter.api.Test;
 public abstract class SegmentStoreContract {
   public static final SnapshotId SNAPSHOT = new SnapshotId("s-1");
   public static final AttemptId ATTEMPT = new AttemptId("a-1");
+  protected static final SnapshotId NEWER = new SnapshotId("s-2");
+  protected static final SegmentFileName FILE = new SegmentFileName(0, ATTEMPT);
   private SegmentStore store;
 
   /** Opens the store of this test as one more agent. The store is empty at first. */
   protected abstract SegmentStore open() throws StoreException;
+
+  /** Whether a linked file takes no space in this store. */
+  protected abstract boolean hasHardLinks();
+
+  /** Whether a later attempt finds the bytes of an interrupted one. */
+  protected boolean keepsParts() {
+    return true;
+  }
 
   @BeforeEach
   void makeStore() throws Exception {
@@ -135,7 +154,11 @@ public abstract class SegmentStoreContract {
   }
 
   private byte[] content(SegmentFileName name) throws StoreException {
-    try (StoredFile file = store.open(SNAPSHOT, name)) {
+    return content(SNAPSHOT, name);
+  }
+
+  private byte[] content(SnapshotId snapshot, SegmentFileName name) throws StoreException {
+    try (StoredFile file = store.open(snapshot, name)) {
       ByteBuffer all = ByteBuffer.allocate((int) file.lengthBytes());
       file.read(all, 0);
       return all.array();
@@ -160,6 +183,10 @@ public abstract class SegmentStoreContract {
     }
     write(10, ATTEMPT, "fini", "shed");
 
+    if (!keepsParts()) {
+      assertThat(store.cache().directory()).isEmptyDirectory();
+      return;
+    }
     assertThat(parts(1)).singleElement().satisfies(part -> assertThat(part).hasContent("half"));
     assertThat(parts(10))
         .singleElement()
@@ -264,6 +291,143 @@ public abstract class SegmentStoreContract {
     assertThat(first).isEqualTo(bytes("first"));
     assertThat(second).isEqualTo(bytes("first"));
     assertThat(store.manifest(SNAPSHOT)).contains(bytes("first"));
+  }
+
+  @Test
+  void agentsThatCommitAtOnceAgreeOnOneManifest() throws Exception {
+    List<SegmentStore> agents = List.of(store, open(), open(), open());
+    try (ExecutorService threads = Executors.newFixedThreadPool(agents.size())) {
+      for (int round = 0; round < 20; round++) {
+        SnapshotId snapshot = new SnapshotId("s-" + round);
+        store.prepare(snapshot);
+        CyclicBarrier start = new CyclicBarrier(agents.size());
+        List<Callable<byte[]>> commits = new ArrayList<>();
+        for (SegmentStore agent : agents) {
+          byte[] manifest = bytes("of agent " + commits.size());
+          commits.add(() -> {
+            start.await();
+            return agent.commit(snapshot, manifest);
+          });
+        }
+
+        for (Future<byte[]> result : threads.invokeAll(commits)) {
+          assertThat(store.manifest(snapshot)).contains(result.get());
+        }
+      }
+    }
+  }
+
+  /** Commits a file that no server keeps with its metadata, and prepares the next snapshot. */
+  protected byte[] olderVersion() throws StoreException {
+    byte[] content = new byte[(1 << 20) + 7];
+    new SplittableRandom(1).nextBytes(content);
+    store.prepare(SNAPSHOT);
+    try (WritableSegmentFile file = store.create(SNAPSHOT, 0, ATTEMPT)) {
+      file.write(ByteBuffer.wrap(content), 0);
+      file.complete();
+    }
+    store.commit(SNAPSHOT, bytes("manifest"));
+    store.prepare(NEWER);
+    return content;
+  }
+
+  private boolean link() throws FailureException {
+    return store.link(SNAPSHOT, NEWER, FILE, StopSignal.NONE);
+  }
+
+  @Test
+  void aLinkedFileOutlivesTheSnapshotThatItCameFrom() throws Exception {
+    byte[] content = olderVersion();
+
+    assertThat(link()).isTrue();
+    store.syncLinks(NEWER);
+    store.delete(SNAPSHOT);
+
+    assertThat(open().files(NEWER, 0)).containsExactly(FILE);
+    assertThat(content(NEWER, FILE)).isEqualTo(content);
+    store.delete(NEWER);
+    assertThat(store.snapshots()).isEmpty();
+  }
+
+  @Test
+  void deletingTheNewerSnapshotLeavesTheOlderFile() throws Exception {
+    byte[] content = olderVersion();
+    link();
+
+    store.delete(NEWER);
+
+    assertThat(content(FILE)).isEqualTo(content);
+  }
+
+  @Test
+  void aSnapshotCanBeDeletedWhileItsFileIsRead() throws Exception {
+    olderVersion();
+
+    try (StoredFile _ = store.open(SNAPSHOT, FILE)) {
+      open().delete(SNAPSHOT);
+
+      assertThat(store.snapshots()).containsExactly(NEWER);
+    }
+  }
+
+  @Test
+  void linkingNeverReplacesAFile() throws Exception {
+    olderVersion();
+    try (WritableSegmentFile file = store.create(NEWER, 0, ATTEMPT)) {
+      file.write(ByteBuffer.wrap(bytes("first")), 0);
+      file.complete();
+    }
+
+    assertThat(link()).isTrue();
+
+    assertThat(content(NEWER, FILE)).isEqualTo(bytes("first"));
+  }
+
+  @Test
+  void twoAttemptsMayLinkOneFileAtOnce() throws Exception {
+    byte[] content = olderVersion();
+    SegmentStore other = open();
+
+    StopSignal overtaken =
+        () -> assertThat(other.link(SNAPSHOT, NEWER, FILE, StopSignal.NONE)).isTrue();
+
+    assertThat(store.link(SNAPSHOT, NEWER, FILE, overtaken)).isTrue();
+    assertThat(content(NEWER, FILE)).isEqualTo(content);
+  }
+
+  @Test
+  void aFileThatIsGoneIsNotLinkedAndOthersStillAre() throws Exception {
+    olderVersion();
+
+    assertThat(store.link(SNAPSHOT, NEWER, new SegmentFileName(1, ATTEMPT), StopSignal.NONE))
+        .isFalse();
+    assertThat(store.link(new SnapshotId("s-gone"), NEWER, FILE, StopSignal.NONE)).isFalse();
+
+    assertThat(store.files(NEWER, 0)).isEmpty();
+    assertThat(store.files(NEWER, 1)).isEmpty();
+    assertThat(link()).isTrue();
+  }
+
+  @Test
+  void aLinkDoesNotBringBackADeletedSnapshot() throws Exception {
+    olderVersion();
+    open().delete(NEWER);
+
+    assertThatThrownBy(this::link)
+        .hasMessage("cannot write snapshot s-2: it is not prepared, or deleted");
+
+    assertThat(store.snapshots()).containsExactly(SNAPSHOT);
+  }
+
+  @Test
+  void onlyAHardLinkIsTheSameFile() throws Exception {
+    olderVersion();
+    assertThat(store.isSameFile(SNAPSHOT, NEWER, FILE)).isFalse();
+
+    link();
+
+    assertThat(store.hasHardLinks()).isEqualTo(hasHardLinks());
+    assertThat(store.isSameFile(SNAPSHOT, NEWER, FILE)).isEqualTo(hasHardLinks());
   }
 
   @Test

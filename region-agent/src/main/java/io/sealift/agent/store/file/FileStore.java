@@ -23,7 +23,6 @@ import io.sealift.runtime.file.DiskReserve;
 import io.sealift.runtime.schedule.Scheduler;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.ByteBuffer;
 import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.FileAlreadyExistsException;
@@ -43,13 +42,14 @@ import java.util.function.ObjIntConsumer;
 /** A store in a directory, with the layout of {@link StoreLayout}. */
 public final class FileStore implements SegmentStore {
   private static final int MAX_DELETE_ROUNDS = 100;
-  private static final int COPY_BUFFER_BYTES = 256 << 10;
+
   private final Path snapshotsDirectory;
   private final Path root;
   private final Optional<StoreId> storeId;
   private final DiskReserve disk;
   private final TransferCache cache;
   private final HungReadDetector hungReadDetector = new HungReadDetector();
+  private volatile Optional<Boolean> hasHardLinks = Optional.empty();
 
   /**
    * Opens a store that leaves {@code reserveBytes} free on its disk. Creates the directory if it
@@ -140,34 +140,17 @@ public final class FileStore implements SegmentStore {
       return true;
     } catch (NoSuchFileException e) {
       requireMounted();
+      if (Files.notExists(directory(to))) {
+        throw StoreException.notPrepared(to);
+      }
       return false;
     } catch (IOException | UnsupportedOperationException e) {
       // The file system has no hard links, or this file has too many. Other causes recur here.
-      copy(from, to, file, stop);
+      try (StoredFile source = open(from, file)) {
+        SegmentFileWriter.copy(source, path(to, file), cache, stop);
+      }
     }
     return true;
-  }
-
-  private void copy(SnapshotId from, SnapshotId to, SegmentFileName file, StopSignal stop)
-      throws FailureException {
-    try (StoredFile source = open(from, file)) {
-      SegmentFileWriter.deleteIfAbandoned(path(to, file));
-      try (SegmentFileWriter target = new SegmentFileWriter(path(to, file), cache)) {
-        ByteBuffer buffer = ByteBuffer.allocate(COPY_BUFFER_BYTES);
-        for (long position = 0; position < source.lengthBytes(); position += buffer.capacity()) {
-          stop.check();
-          source.read(
-              buffer
-                  .clear()
-                  .limit((int) Math.min(buffer.capacity(), source.lengthBytes() - position)),
-              position);
-          target.write(buffer.flip(), position);
-        }
-        target.complete();
-      }
-    } catch (IOException e) {
-      throw StoreException.of("copy a file into snapshot " + to, e);
-    }
   }
 
   @Override
@@ -181,7 +164,11 @@ public final class FileStore implements SegmentStore {
 
   @Override
   public boolean hasHardLinks() {
-    return true;
+    if (hasHardLinks.isEmpty()) {
+      hasHardLinks = FileSystemCapabilityCheck.probeHardLinks(root);
+    }
+    // Nearly every file system has them, and a full or read-only disk is probed again.
+    return hasHardLinks.orElse(true);
   }
 
   @Override
@@ -382,7 +369,7 @@ public final class FileStore implements SegmentStore {
       // directory is gone.
       for (int round = 0; round < MAX_DELETE_ROUNDS && Files.exists(directory); round++) {
         for (Path entry : list(directory)) {
-          Files.deleteIfExists(entry);
+          deleteEntry(entry);
           progress.run();
         }
         removeIfEmpty(directory);
@@ -398,6 +385,14 @@ public final class FileStore implements SegmentStore {
     }
     // If the store is unmounted, its files still exist and must not be reported as deleted.
     requireMounted();
+  }
+
+  private void deleteEntry(Path entry) throws IOException {
+    // FUSE only renames a deleted file while it is open, and deletes it later wherever it is.
+    if (!String.valueOf(entry.getFileName()).startsWith(".fuse_hidden")
+        || !entry.toFile().renameTo(cache.directory().resolve(entry.getFileName()).toFile())) {
+      Files.deleteIfExists(entry);
+    }
   }
 
   private static void removeIfEmpty(Path directory) throws IOException {

@@ -4,6 +4,7 @@ import io.sealift.agent.store.StoreException;
 import io.sealift.model.AgentId;
 import io.sealift.model.FailureCode;
 import io.sealift.runtime.file.Directories;
+import io.sealift.runtime.file.HardLinks;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
@@ -11,6 +12,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.util.Optional;
+import java.util.UUID;
 
 /**
  * Checks in advance that a file system supports all operations that a store needs. Without this
@@ -61,6 +64,21 @@ public final class FileSystemCapabilityCheck {
     }
   }
 
+  /** Whether the file system has hard links. Empty if it takes no writes now. */
+  static Optional<Boolean> probeHardLinks(Path root) {
+    Path file = root.resolve("probe-" + UUID.randomUUID() + ".tmp");
+    Path link = root.resolve(file.getFileName() + ".link");
+    try {
+      try {
+        return Optional.of(HardLinks.tryCreate(link, Files.createFile(file)));
+      } finally {
+        delete(file, link);
+      }
+    } catch (IOException e) {
+      return Optional.empty();
+    }
+  }
+
   /** Fails with {@code STALLED} if a write fails. A full disk does not count as a failure. */
   static void requireWritable(Path root) throws StoreException {
     try {
@@ -94,7 +112,8 @@ public final class FileSystemCapabilityCheck {
                     file,
                     StandardCopyOption.ATOMIC_MOVE,
                     StandardCopyOption.REPLACE_EXISTING));
-        requireFeature("hard links", () -> Files.createLink(link, file));
+        // A store needs no hard links, but a commit fails if they are refused for another reason.
+        requireFeature("hard links", () -> HardLinks.tryCreate(link, file));
         requireFeature("syncs of directories", () -> Directories.syncStrictly(root));
       } finally {
         delete(file, link, renamed);

@@ -2,18 +2,25 @@ package io.sealift.agent.store.file;
 
 import io.sealift.agent.store.StoreException;
 import io.sealift.agent.store.StoreLayout;
+import io.sealift.agent.store.StoredFile;
 import io.sealift.agent.store.TransferCache;
 import io.sealift.agent.store.WritableSegmentFile;
+import io.sealift.model.AttemptId;
+import io.sealift.model.FailureException;
 import io.sealift.model.SnapshotId;
+import io.sealift.model.StopSignal;
 import io.sealift.protocol.message.SegmentFileName;
 import io.sealift.runtime.file.Directories;
+import io.sealift.runtime.file.HardLinks;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,6 +34,8 @@ final class SegmentFileWriter implements WritableSegmentFile {
    * up this much of the space that the store should leave free.
    */
   private static final long SPACE_CHECK_INTERVAL_BYTES = 8 << 20;
+
+  private static final int COPY_BUFFER_BYTES = 256 << 10;
 
   /**
    * The {@code .part} files that this process is writing, which {@link #deleteIfAbandoned} spares.
@@ -44,8 +53,12 @@ final class SegmentFileWriter implements WritableSegmentFile {
   private long uncheckedBytes;
 
   SegmentFileWriter(Path path, TransferCache cache) throws IOException {
+    this(path, partOf(path), cache);
+  }
+
+  private SegmentFileWriter(Path path, Path partFile, TransferCache cache) throws IOException {
     this.path = path;
-    this.partFile = partOf(path);
+    this.partFile = partFile;
 
     this.cache = cache;
     cache.requireRoom();
@@ -69,14 +82,44 @@ final class SegmentFileWriter implements WritableSegmentFile {
     }
   }
 
+  /** Durably copies a file, unless another attempt is faster. */
+  static void copy(StoredFile source, Path path, TransferCache cache, StopSignal stop)
+      throws FailureException {
+    // Two attempts may copy the same file at once, and neither may publish the other's part file.
+    String attempt = "a-" + UUID.randomUUID().toString().replace("-", "");
+    Path partFile =
+        partOf(
+            path.resolveSibling(
+                StoreLayout.nameOf(new SegmentFileName(0, new AttemptId(attempt)))));
+    try (SegmentFileWriter target = new SegmentFileWriter(path, partFile, cache)) {
+      ByteBuffer buffer = ByteBuffer.allocate(COPY_BUFFER_BYTES);
+      for (long position = 0; position < source.lengthBytes(); position += buffer.capacity()) {
+        stop.check();
+        buffer.clear().limit((int) Math.min(buffer.capacity(), source.lengthBytes() - position));
+        source.read(buffer, position);
+        target.write(buffer.flip(), position);
+      }
+      target.complete();
+    } catch (StoreException e) {
+      if (!(e.getCause() instanceof FileAlreadyExistsException)) {
+        throw e;
+      }
+    } catch (IOException e) {
+      throw StoreException.of("copy segment file " + path.getFileName(), e);
+    }
+  }
+
   private static Path partOf(Path path) {
     return path.resolveSibling(path.getFileName() + StoreLayout.PART_SUFFIX);
   }
 
-  /** Hard-links the file into the transfer cache, so that a later attempt can resume from it. */
+  /**
+   * Hard-links the file into the transfer cache, so that a later attempt can resume from it.
+   * Without hard links, that attempt starts again.
+   */
   void linkIntoCache(SnapshotId snapshot, SegmentFileName name) {
     try {
-      Files.createLink(cache.newPart(snapshot, name), partFile);
+      var _ = HardLinks.tryCreate(cache.newPart(snapshot, name), partFile);
     } catch (IOException e) {
       LOGGER
           .atWarn()

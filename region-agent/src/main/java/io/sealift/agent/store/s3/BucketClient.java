@@ -6,6 +6,7 @@ import io.sealift.agent.store.StoreException;
 import io.sealift.net.http.ByteRange;
 import java.io.EOFException;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.net.HttpURLConnection;
 import java.time.Duration;
@@ -25,6 +26,7 @@ import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.core.pagination.sync.SdkIterable;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.S3Client;
+import software.amazon.awssdk.services.s3.model.CopyObjectResult;
 import software.amazon.awssdk.services.s3.model.GetObjectRequest;
 import software.amazon.awssdk.services.s3.model.GetObjectResponse;
 import software.amazon.awssdk.services.s3.model.NoSuchKeyException;
@@ -165,21 +167,39 @@ final class BucketClient implements ConditionalFileStorage, AutoCloseable {
         Set.of(PRECONDITION_FAILED));
   }
 
-  /** Lets the server copy an object. Returns false if that object does not exist. */
-  boolean copy(String from, String to) throws StoreException {
+  /** Lets the server copy an object. */
+  void copy(String from, String to) throws StoreException {
     try {
-      client.copyObject(request ->
-          request
-              .sourceBucket(url.bucket())
-              .sourceKey(url.key(from))
-              .destinationBucket(url.bucket())
-              .destinationKey(url.key(to)));
-      return true;
-    } catch (NoSuchKeyException e) {
-      return false;
+      CopyObjectResult result =
+          client
+              .copyObject(request ->
+                  request
+                      .sourceBucket(url.bucket())
+                      .sourceKey(url.key(from))
+                      .destinationBucket(url.bucket())
+                      .destinationKey(url.key(to)))
+              .copyObjectResult();
+      if (result == null || result.eTag() == null) {
+        // A server that does not know the header has taken the request for the PUT of no bytes.
+        delete(to);
+        throw BucketErrors.of("copy within", url, new IOException("it ignores CopyObject"));
+      }
     } catch (SdkException e) {
-      throw recordWriteFailure("write to", e);
+      throw BucketErrors.of("copy within", url, e);
     }
+  }
+
+  /** Whether the object exists and is not empty. Transfers one byte of it. */
+  boolean hasBytes(String name) throws StoreException {
+    Optional<ObjectRange> first = read(name, new ByteRange(0, 1));
+    if (first.isPresent()) {
+      try (InputStream body = first.get().bytes()) {
+        body.skipNBytes(1);
+      } catch (SdkException | IOException | UncheckedIOException e) {
+        throw BucketErrors.of("read", url, e);
+      }
+    }
+    return first.isPresent();
   }
 
   @Override

@@ -53,6 +53,7 @@ final class BucketStore implements SegmentStore {
   private final BucketHealth health;
   private final BucketUsage usage;
   private final LostObjectDetector lostObjects;
+  private final ObjectCopier copier;
   private final DiskBufferedObjectCache objectCache;
 
   /**
@@ -76,6 +77,8 @@ final class BucketStore implements SegmentStore {
     this.storeId = location.identity().map(StoreIdentity::storeId);
     this.health = new BucketHealth(bucket);
     this.usage = new BucketUsage(bucket);
+    this.copier =
+        new ObjectCopier(bucket, health::probeReadWrite, SystemRuntime.INSTANCE.monotonic());
     this.objectCache = new DiskBufferedObjectCache(scratch, SystemRuntime.INSTANCE.monotonic());
     this.lostObjects =
         new LostObjectDetector(health::probeReadWrite, SystemRuntime.INSTANCE.monotonic());
@@ -189,12 +192,18 @@ final class BucketStore implements SegmentStore {
       throws FailureException {
     health.requireWritable();
     String name = ObjectNames.segment(to, file);
-    if (!bucket.copy(ObjectNames.segment(from, file), name)) {
-      requireMounted();
-      return false;
+    stop.check();
+    stop.setUploading(true);
+    try {
+      if (!copier.copy(ObjectNames.segment(from, file), name)) {
+        requireMounted();
+        return false;
+      }
+      deleteUnlessPrepared(to, name);
+      return true;
+    } finally {
+      stop.setUploading(false);
     }
-    deleteUnlessPrepared(to, name);
-    return true;
   }
 
   private void requirePrepared(SnapshotId snapshot) throws StoreException {

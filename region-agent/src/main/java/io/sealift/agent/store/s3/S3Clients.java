@@ -148,7 +148,8 @@ public final class S3Clients {
   private record RequestCounter(MeterRegistry meters) implements ExecutionInterceptor {
     RequestCounter {
       // Register each counter at zero, or monitoring would miss its first increase.
-      for (String operation : List.of("GetObject", "PutObject", "DeleteObject", "ListObjectsV2")) {
+      for (String operation :
+          List.of("GetObject", "PutObject", "CopyObject", "DeleteObject", "ListObjectsV2")) {
         meters.counter(MetricNames.S3_REQUESTS, "operation", operation);
       }
     }

@@ -21,6 +21,11 @@ class FileStoreTest extends SegmentStoreContract {
     return new FileStore(directory, 0);
   }
 
+  @Override
+  protected boolean hasHardLinks() {
+    return true;
+  }
+
   @Test
   void theFileOfAKilledAttemptIsNotRetained() throws Exception {
     SegmentStore store = open();

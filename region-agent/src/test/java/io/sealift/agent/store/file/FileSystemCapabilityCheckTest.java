@@ -28,14 +28,15 @@ class FileSystemCapabilityCheckTest {
   }
 
   @Test
-  void aFileSystemWithoutHardLinksIsRefusedByName() throws Exception {
+  void aFileSystemThatCannotSyncDirectoriesIsRefusedByName() throws Exception {
     try (FileSystem zip =
         FileSystems.newFileSystem(directory.resolve("store.zip"), Map.of("create", "true"))) {
       Path store = Files.createDirectory(zip.getPath("/store"));
 
       assertThatThrownBy(() -> FileSystemCapabilityCheck.require(store, AGENT))
           .isInstanceOf(StoreException.class)
-          .hasMessageStartingWith("cannot use /store as a store: its file system lacks hard links");
+          .hasMessageStartingWith(
+              "cannot use /store as a store: its file system lacks syncs of directories");
       assertThat(store).isEmptyDirectory();
     }
   }

@@ -11,6 +11,8 @@ import io.sealift.model.AttemptId;
 import io.sealift.model.RandomIdSource;
 import io.sealift.model.RegionId;
 import io.sealift.model.SnapshotId;
+import io.sealift.model.StopSignal;
+import io.sealift.protocol.message.SegmentFileName;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -116,6 +118,21 @@ class PowerCutTest {
 
     cutPower();
     assertThat(afterwards.resolve("snapshots/s-1/00000000-a-1.seg")).exists();
+  }
+
+  @Test
+  void aLinkIsDurableOnceItIsSynced() throws Exception {
+    FileStore store = new FileStore(disk, 0);
+    SnapshotId newer = new SnapshotId("s-2");
+    store.prepare(SNAPSHOT);
+    Files.createFile(disk.resolve("snapshots/s-1/00000000-a-1.seg"));
+    store.prepare(newer);
+
+    store.link(SNAPSHOT, newer, new SegmentFileName(0, new AttemptId("a-1")), StopSignal.NONE);
+    store.syncLinks(newer);
+
+    cutPower();
+    assertThat(afterwards.resolve("snapshots/s-2/00000000-a-1.seg")).exists();
   }
 
   @Test

@@ -49,7 +49,6 @@ import software.amazon.awssdk.services.s3.model.LifecycleRule;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class BucketStoreIT extends SegmentStoreContract {
   private static final AgentId AGENT = new AgentId("north-1");
-  private static final SegmentFileName FILE = new SegmentFileName(0, ATTEMPT);
 
   private final MeterRegistry meters = new SimpleMeterRegistry();
   private final List<StoreLocation> locations = new ArrayList<>();
@@ -98,6 +97,11 @@ class BucketStoreIT extends SegmentStoreContract {
         new ScratchSpace(scratch(), settings().scratchBytes(), 0));
   }
 
+  @Override
+  protected boolean hasHardLinks() {
+    return false;
+  }
+
   private static void write(SegmentStore store, AttemptId attempt, byte[] bytes)
       throws StoreException {
     store.prepare(SNAPSHOT);
@@ -129,6 +133,40 @@ class BucketStoreIT extends SegmentStoreContract {
       store.commit(SNAPSHOT, new byte[] {1});
       assertThat(store.commit(SNAPSHOT, new byte[] {2})).containsExactly(1);
     }
+  }
+
+  @Test
+  void garageCopiesObjectsToo() throws Exception {
+    byte[] content = new byte[1 << 20];
+    new SplittableRandom(3).nextBytes(content);
+    try (S3Server garage = S3Server.garage(directory.resolve("copying-garage"))) {
+      SegmentStore store = location(garage.bucket("north")).open(0);
+      write(store, ATTEMPT, content);
+      store.prepare(NEWER);
+
+      assertThat(store.link(new SnapshotId("s-gone"), NEWER, FILE, StopSignal.NONE)).isFalse();
+      assertThat(store.link(SNAPSHOT, NEWER, FILE, StopSignal.NONE)).isTrue();
+      store.delete(SNAPSHOT);
+
+      try (StoredFile file = store.open(NEWER, FILE)) {
+        ByteBuffer read = ByteBuffer.allocate(content.length);
+        file.read(read, 0);
+        assertThat(read.array()).isEqualTo(content);
+      }
+    }
+  }
+
+  @Test
+  void aLinkNeedsOneCopyAndTwoSmallReads() throws Exception {
+    olderVersion();
+    SegmentStore store = open();
+    List<String> operations = List.of("CopyObject", "GetObject", "PutObject");
+    List<Double> before = operations.stream().map(this::requests).toList();
+
+    store.link(SNAPSHOT, NEWER, FILE, StopSignal.NONE);
+
+    assertThat(operations.stream().map(this::requests))
+        .containsExactly(before.get(0) + 1, before.get(1) + 2, before.get(2));
   }
 
   @Test

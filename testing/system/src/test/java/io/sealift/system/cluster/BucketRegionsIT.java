@@ -119,6 +119,29 @@ class BucketRegionsIT {
     }
   }
 
+  @ParameterizedTest
+  @CsvSource({"west, north, 1", "north, west, 2"})
+  void noUnchangedBlockPassesBetweenTheAgentAndItsBucket(String from, String to, int passes)
+      throws Exception {
+    String name = "counted-" + from;
+    Path disk = disk(name.hashCode());
+    copy(client.importImage(from, name, disk), from, to);
+    byte[] block = new byte[TestDisk.BLOCK_BYTES];
+    new SplittableRandom(passes).nextBytes(block);
+    try (RandomAccessFile file = new RandomAccessFile(disk.toFile(), "rw")) {
+      file.write(block);
+    }
+    long before = line.bytes();
+
+    String job = copy(client.importImage(from, name, disk), from, to);
+
+    long bytes = line.bytes() - before;
+    System.out.printf("figure: bytes to and from the bucket for one changed block: %d%n", bytes);
+    // A target writes the changed block, and a source also reads it. The rest is less than a block.
+    assertThat(bytes / TestDisk.BLOCK_BYTES).isEqualTo(passes);
+    terminal.assertExportIsSame(client.imageOf(job, to), to, disk);
+  }
+
   @Test
   void aMissingObjectIsRepairedAndADeletionLeavesNone() throws Exception {
     Path disk = disk(2);

@@ -8,11 +8,16 @@ import com.fasterxml.jackson.databind.JsonNode;
 import io.sealift.security.authority.RoleCertificateFiles;
 import io.sealift.security.tls.CertificateExpiry;
 import io.sealift.system.harness.Role;
+import io.sealift.system.process.Shell;
 import java.io.IOException;
+import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -45,6 +50,7 @@ class KeptClusterIT {
       cluster.start(Role.headOffice());
       assertHeadOfficeServes(cluster);
       assertNextVersionReachesTheBranch(cluster, 3);
+      assertOnlyNewVersionsShareFiles(cluster);
       assertLaterFeaturesAreKept(release, cluster);
       assertThat(
               cluster
@@ -92,6 +98,35 @@ class KeptClusterIT {
     }
   }
 
+  /** Version 3 is the first one of this build. Version 4 differs in its last block. */
+  private static void assertOnlyNewVersionsShareFiles(KeptCluster cluster) throws IOException {
+    assertThat(List.of("north", "south")).allMatch(region -> linkedFiles(cluster, region) == 0);
+    Path disk = Files.copy(cluster.file("web-3.raw"), cluster.file("web-4.raw"));
+    try (RandomAccessFile file = new RandomAccessFile(disk.toFile(), "rw")) {
+      file.seek(file.length() - 512);
+      file.writeUTF("version 4");
+    }
+
+    cluster.await(ADMINISTRATOR, "image import ./web-4.raw --name web --region north");
+
+    cluster.assertExports(HOST, 4, "--region south");
+    assertThat(List.of("north", "south")).allMatch(region -> linkedFiles(cluster, region) == 2);
+    assertBranchServes(cluster);
+  }
+
+  private static long linkedFiles(KeptCluster cluster, String region) {
+    return Shell.run(
+            Map.of(),
+            "find",
+            cluster.file(region + "/store/snapshots").toString(),
+            "-name",
+            "*.seg",
+            "-links",
+            "+1")
+        .lines()
+        .count();
+  }
+
   private static void assertHeadOfficeServes(KeptCluster cluster) throws IOException {
     for (int version = 1; version <= 2; version++) {
       cluster.assertExports(ADMINISTRATOR, version, "--region north" + SIGNED);
@@ -137,6 +172,10 @@ class KeptClusterIT {
     cluster.joinBranch("");
     cluster.launch(Role.agent("south"));
     cluster.writeDisk(version);
+    // Further blocks, which a later version can keep.
+    byte[] more = new byte[3 << 19];
+    new SplittableRandom(1).nextBytes(more);
+    Files.write(cluster.file("web-%d.raw".formatted(version)), more, StandardOpenOption.APPEND);
     cluster.await(
         ADMINISTRATOR, "image import ./web-%d.raw --name web --region north".formatted(version));
     cluster.assertExports(HOST, version, "--region south");
