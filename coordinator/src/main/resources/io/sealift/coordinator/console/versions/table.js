@@ -47,7 +47,7 @@ export function Images({ view, session, mayChange, narrow }) {
   const columns = value && [
     { id: 'name', label: t('images.name'), cell: ({ named, isFirst }) => isFirst && html`<${Name} named=${named} isOwn=${isMine(named)} href=${pageOf(named)} />` },
     { id: 'version', label: t('version'), isLabelled: true, cell: ({ named, version }) => html`<a class="cell number" href=${pageOf(named, { version: version.version })}>${version.version}</a> <${Label} version=${version} />` },
-    ...factColumns().filter(({ id }) => id !== 'stored' || regions.length <= FEW_COLUMNS),
+    ...factColumns().filter(({ id }) => !['stored', 'added'].includes(id) || regions.length <= FEW_COLUMNS),
     ...regions,
     unlessOverseen(columnForUse(session, region, act, t('use.short'))),
     ...(mayChange ? [unlessOverseen({ id: 'actions', label: t('actions'), cell: ({ named, version }) => html`<${VersionMenu} named=${named} version=${version} isOwn=${isOwn} act=${act}
