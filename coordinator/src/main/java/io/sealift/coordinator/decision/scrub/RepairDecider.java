@@ -34,6 +34,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -51,18 +52,50 @@ public record RepairDecider(DecisionContext context) implements Decider {
    */
   private static final int MAX_CANDIDATES = 200;
 
+  /**
+   * Starts the repairs that are due. The neighbours of a repaired version go first, because a
+   * version shares the most files with the next one.
+   */
   public void startDue(List<Snapshot> damaged) {
-    for (Snapshot snapshot : damaged) {
-      if (Repair.runningTarget(state(), snapshot).isEmpty()
-          && keyProblem(snapshot).isEmpty()
-          && !awaitsRelative(snapshot)
-          && startFromRelative(snapshot).isEmpty()) {
-        sources(snapshot, Optional.empty())
-            .filter(source -> hasAgent(source.region()) && isDue(snapshot, source))
-            .findFirst()
-            .ifPresent(source -> start(snapshot, source, snapshot));
-      }
+    SharedFiles sharedFiles = new SharedFiles(state());
+    damaged.stream()
+        .map(snapshot -> Map.entry(snapshot, repairedRelatives(snapshot)))
+        .sorted(
+            Comparator.comparingInt(entry ->
+                entry.getValue().isEmpty()
+                    ? Integer.MAX_VALUE
+                    : sharedFiles.distance(entry.getKey(), entry.getValue().getFirst())))
+        .forEach(entry -> startIfDue(entry.getKey(), entry.getValue()));
+  }
+
+  /**
+   * A relative may lack the lost blocks, or be deleted during the repair. So if no other region can
+   * help, all relatives take turns.
+   */
+  private void startIfDue(Snapshot damaged, List<Snapshot> relatives) {
+    if (Repair.runningTarget(state(), damaged).isEmpty()
+        && keyProblem(damaged).isEmpty()
+        && !awaitsRelative(damaged)
+        && startFromNewRelative(damaged, relatives).isEmpty()) {
+      sources(damaged, Optional.empty())
+          .filter(source -> hasAgent(source.region()) && isDue(damaged, source))
+          .findFirst()
+          .ifPresentOrElse(
+              source -> start(damaged, source, damaged),
+              () ->
+                  relatives.stream()
+                      .filter(relative -> isDue(damaged, relative))
+                      .min(
+                          Comparator.comparingInt(
+                              relative -> triedSources(damaged).indexOf(relative.snapshotId())))
+                      .ifPresent(relative -> start(damaged, damaged, relative)));
     }
+  }
+
+  private List<Snapshot> repairedRelatives(Snapshot damaged) {
+    return damaged.isLost() || transfer(damaged, damaged) == TransferMode.FULL
+        ? List.of()
+        : new SharedFiles(state()).repairedRelatives(damaged);
   }
 
   private boolean awaitsRelative(Snapshot damaged) {
@@ -74,17 +107,15 @@ public record RepairDecider(DecisionContext context) implements Decider {
   }
 
   /** Starts a repair without another region, if a relative was repaired since the last try. */
-  private Optional<CopyJobId> startFromRelative(Snapshot damaged) {
-    if (damaged.isLost() || transfer(damaged, damaged) == TransferMode.FULL) {
-      return Optional.empty();
-    }
+  private Optional<CopyJobId> startFromNewRelative(Snapshot damaged, List<Snapshot> relatives) {
     Instant since =
         Repair.of(state(), damaged.snapshotId())
             .flatMap(repair -> state().job(repair.jobId()))
             .map(CopyJob::createdAt)
             .orElse(damaged.createdAt());
-    return new SharedFiles(state())
-        .repairedRelative(damaged, since)
+    return relatives.stream()
+        .filter(relative -> relative.createdAt().isAfter(since))
+        .findFirst()
         .map(relative -> start(damaged, damaged, relative));
   }
 
@@ -162,7 +193,9 @@ public record RepairDecider(DecisionContext context) implements Decider {
       throw refusal(image, keyProblem.get().reason());
     }
     Optional<CopyJobId> localJob =
-        sourceRegion.isEmpty() ? startFromRelative(damaged) : Optional.empty();
+        sourceRegion.isEmpty()
+            ? startFromNewRelative(damaged, repairedRelatives(damaged))
+            : Optional.empty();
     if (localJob.isPresent()) {
       return localJob.get();
     }
@@ -260,9 +293,10 @@ public record RepairDecider(DecisionContext context) implements Decider {
     CopyJobId job = jobs().repair(damaged, source, base, transfer(damaged, source));
     Optional<Repair> previous = Repair.of(state(), damaged.snapshotId());
     List<SnapshotId> triedSources = new ArrayList<>(triedSources(damaged));
-    triedSources.remove(source.snapshotId());
+    SnapshotId tried = (source.equals(damaged) ? base : source).snapshotId();
+    triedSources.remove(tried);
     if (triedSources.size() < MAX_CANDIDATES) {
-      triedSources.add(source.snapshotId());
+      triedSources.add(tried);
     }
     changes()
         .put(

@@ -19,6 +19,7 @@ import io.sealift.protocol.message.WrappedKey;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -153,17 +154,25 @@ public record SharedFiles(ClusterState state) {
   }
 
   /**
-   * Returns the nearest relative that a repair has created since this time. It probably has the
-   * blocks that the damaged snapshot has lost.
+   * Returns the relatives that repairs have created during the damaged snapshot's life, the nearest
+   * first. They probably have the blocks that it has lost.
    */
-  public Optional<Snapshot> repairedRelative(Snapshot damaged, Instant since) {
+  public List<Snapshot> repairedRelatives(Snapshot damaged) {
     return samePosition(damaged)
         .filter(other ->
-            other.status() == Snapshot.Status.AVAILABLE && other.createdAt().isAfter(since))
-        .filter(other -> damaged.usesOlderFiles() || other.usesOlderFiles())
+            other.status() == Snapshot.Status.AVAILABLE
+                && other.createdAt().isAfter(damaged.createdAt()))
         .filter(other ->
             imagesOf(other).anyMatch(image -> image.createdAt().isBefore(other.createdAt())))
-        .min(Comparator.comparingInt(other -> Math.abs(number(other) - number(damaged))));
+        .sorted(
+            Comparator.<Snapshot>comparingInt(other -> distance(damaged, other))
+                .thenComparing(Snapshot::createdAt, Comparator.reverseOrder()))
+        .toList();
+  }
+
+  /** Returns the difference between the version numbers of two relatives. */
+  public int distance(Snapshot one, Snapshot other) {
+    return Math.abs(number(one) - number(other));
   }
 
   private int number(Snapshot snapshot) {
