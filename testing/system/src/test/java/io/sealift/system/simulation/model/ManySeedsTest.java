@@ -28,6 +28,15 @@ class ManySeedsTest {
   }
 
   @Test
+  void sharedVersionsStayWhole() {
+    Seeds.run(
+        SEEDS,
+        SharingSeries.SIZE,
+        SharingSeries.SITUATIONS,
+        (cluster, _) -> new SharingSeries(cluster).run());
+  }
+
+  @Test
   void restoresLoseNothing() {
     Seeds.run(
         SEEDS,

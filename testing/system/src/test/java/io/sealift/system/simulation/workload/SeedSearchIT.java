@@ -2,12 +2,16 @@ package io.sealift.system.simulation.workload;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.sealift.system.simulation.model.SharingSeries;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -33,17 +37,15 @@ class SeedSearchIT {
     List<String> failures = new ArrayList<>();
     long seed = first;
     for (; System.nanoTime() - end < 0; seed++) {
-      try {
-        MixedWorkload.run(seed)
-            .happened()
-            .forEach(situation -> seedsBySituation.merge(situation, 1, Integer::sum));
-      } catch (AssertionError e) {
-        LOGGER.atWarn().setCause(e).log("a seed has failed");
-        failures.add(
-            MixedWorkload.command(seed)
-                + "\n  "
-                + String.valueOf(e.getMessage()).lines().limit(2).collect(Collectors.joining(" ")));
-      }
+      long current = seed;
+      Stream.of(
+              run(
+                  () -> MixedWorkload.run(current).happened(),
+                  MixedWorkload.command(seed),
+                  failures),
+              run(() -> SharingSeries.run(current), SharingSeries.command(seed), failures))
+          .flatMap(Set::stream)
+          .forEach(situation -> seedsBySituation.merge(situation, 1, Integer::sum));
     }
     LOGGER
         .atInfo()
@@ -53,8 +55,26 @@ class SeedSearchIT {
 
     assertThat(failures)
         .withFailMessage(
-            "%d of %d seeds have failed:%n%s",
+            "%d runs of %d seeds have failed:%n%s",
             failures.size(), seed - first, String.join("\n", failures))
         .isEmpty();
+  }
+
+  /** Returns the situations that a run has reached, or adds its failure to the list. */
+  private static Set<String> run(Supplier<Set<String>> run, String command, List<String> failures) {
+    try {
+      return run.get();
+    } catch (AssertionError e) {
+      LOGGER.atWarn().setCause(e).addKeyValue("command", command).log("a seed has failed");
+      failures.add(
+          command
+              + "\n  "
+              + String.valueOf(e.getMessage())
+                  .lines()
+                  .takeWhile(line -> !line.startsWith("To repeat it"))
+                  .limit(2)
+                  .collect(Collectors.joining(" ")));
+      return Set.of();
+    }
   }
 }
