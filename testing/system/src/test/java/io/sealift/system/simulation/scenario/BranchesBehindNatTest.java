@@ -235,8 +235,7 @@ class BranchesBehindNatTest extends JoinedClusterScenario {
     awaitProblem("LINK_CLOSED");
     assertThat(office.problems().toString())
         .contains(
-            "at old, and repeat 'sealift join URL'",
-            "sealift image export NAME:VERSION --region old");
+            "repeat 'sealift join URL' at old", "sealift image export NAME:VERSION --region old");
 
     if (joinsAgain) {
       prepare(old);
