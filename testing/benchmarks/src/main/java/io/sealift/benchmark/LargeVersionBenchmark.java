@@ -24,8 +24,8 @@ import java.util.function.Consumer;
 
 /**
  * Measures the weekly versions of a {@link LargeDisk}, each once. The third version is the ordinary
- * week, because the second one may still fill caches. The first size has only real files. Each
- * further size consists of copies of that disk, and shows whether the time grows in proportion.
+ * week; the second one has four times its updates. The first size has only real files. Each further
+ * size consists of copies of that disk, and shows whether the time grows in proportion.
  *
  * @param disks has the {@link DebianVersion}s
  */
@@ -52,7 +52,10 @@ record LargeVersionBenchmark(
   /** An import of the newest version ends where that of a new one would start its job. */
   private static final String UNCHANGED_IMPORT = "image import --name web --region north";
 
-  private record Version(String title, long dataBytes, StepCost cost) {
+  private static final int WEEKS = 12;
+
+  /** {@code keptBytes} is the branch's space for this version and all before it. */
+  private record Version(String title, long dataBytes, StepCost cost, long keptBytes) {
     double sentShare() {
       return (double) cost.linkBytes() / dataBytes;
     }
@@ -71,6 +74,7 @@ record LargeVersionBenchmark(
       return;
     }
     Version week = inNewCluster(realBytes, 1, this::realDisk);
+    reportSameChange(week, inNewCluster(0, 1, this::threeWeeks));
     for (long bytes : options.furtherSizes()) {
       int copies = Math.max(1, Math.round((float) bytes / realBytes));
       Optional<String> noSpace = missingSpace(SPACE_FACTOR * copies * week.dataBytes());
@@ -128,22 +132,64 @@ record LargeVersionBenchmark(
 
     disk.update(3);
     Version week = release(sites, disk, WEEK);
-    reportWeek(sites, disk, first, week);
+    reportWeek(sites, disk, first, second, week);
+    Version last = disk.hasPrograms() ? furtherWeeks(sites, disk, first) : week;
     if (options.quick) {
-      follow(sites, week);
+      follow(sites, last);
       sites.verifyHost(disk.file());
       return week;
     }
 
     // The same week again, over the limited link. The sites forget it, because they keep one
     // version.
-    disk.update(2);
+    disk.create(2);
     release(sites, disk, SECOND + " again");
     sites.limitLink();
     disk.update(3);
     weekOverLink(sites, disk, restic);
     rebuiltDisk(sites, disk, restic);
     return week;
+  }
+
+  /** Debian has updates for only two weeks, so the others are made from the programs. */
+  private Version furtherWeeks(TwoSites sites, LargeDisk disk, Version first)
+      throws IOException, InterruptedException {
+    Version last = first;
+    for (int week = 4; week <= WEEKS; week++) {
+      disk.replaceFiles(week);
+      last = release(sites, disk, "version %d".formatted(week), first.dataBytes(), disk.file());
+    }
+    ResultGroupBuilder table = table(last, List.of());
+    table.add(
+        "space of 12 versions / one; the last 9 weeks only replace 30 files each",
+        (double) last.keptBytes() / first.keptBytes(),
+        "x",
+        Requirements.TWELVE_VERSIONS_TO_ONE);
+    report(last, table);
+    return last;
+  }
+
+  private Version threeWeeks(TwoSites sites, LargeDisk disk)
+      throws IOException, InterruptedException {
+    disk.create(1);
+    Version first = release(sites, disk, FIRST);
+    report(first, table(first, List.of()));
+    disk.update(2);
+    release(sites, disk, SECOND);
+    disk.update(3);
+    return release(sites, disk, WEEK);
+  }
+
+  /** Both disks have the same Debian with the same updates. */
+  private void reportSameChange(Version week, Version debianAlone) {
+    double factor = (double) week.dataBytes() / debianAlone.dataBytes();
+    ResultGroupBuilder table = table(debianAlone, List.of());
+    table.add(
+        String.format(Locale.ROOT, "agents, the same week in %.1f times the data / this", factor),
+        week.cost().agentsCpuSeconds() / debianAlone.cost().agentsCpuSeconds(),
+        "x the processor time",
+        Requirements.sameChangeInMoreData(factor));
+    report(debianAlone, table);
   }
 
   private void weekOverLink(TwoSites sites, LargeDisk disk, Optional<ResticOverLink> restic)
@@ -153,7 +199,7 @@ record LargeVersionBenchmark(
     List<Timeline.Phase> way = wholeWay(sites, disk, week, table);
     table.add(
         "writes to the host's cache / changed bytes",
-        (double) way.getLast().writtenBytes() / disk.changedBytes(),
+        (double) way.getLast().writtenBytes() / disk.changedBytes(3),
         "x",
         Requirements.CACHE_WRITES_TO_CHANGE);
     if (restic.isPresent()) {
@@ -182,7 +228,8 @@ record LargeVersionBenchmark(
     return phases.subList(0, phases.size() - 1);
   }
 
-  private void reportWeek(TwoSites sites, LargeDisk disk, Version first, Version week)
+  private void reportWeek(
+      TwoSites sites, LargeDisk disk, Version first, Version second, Version week)
       throws IOException, InterruptedException {
     double floor = DiskBlocks.readAndHashSeconds(disk.file());
     ResultGroupBuilder table = table(week, sendWithPeers(disk));
@@ -194,7 +241,28 @@ record LargeVersionBenchmark(
         "x the time",
         Requirements.QCOW2_IMPORT_TO_RAW);
     table.add("updated packages", disk.updatedPackages(), "packages");
-    table.add("changed blocks", 100.0 * disk.changedBytes() / week.dataBytes(), "%");
+    table.add("changed blocks", 100.0 * disk.changedBytes(3) / week.dataBytes(), "%");
+    table.add(
+        "changed blocks of the second version",
+        100.0 * disk.changedBytes(2) / second.dataBytes(),
+        "%");
+    table.add(
+        "the second version / this one",
+        second.cost().seconds() / week.cost().seconds(),
+        "x the time",
+        Requirements.SECOND_TO_THIRD);
+    for (String site : List.of(TwoSites.OFFICE, TwoSites.BRANCH)) {
+      table.add(
+          site + ", writes / changed bytes",
+          (double) week.cost().usage(site).writtenBytes() / disk.changedBytes(3),
+          "x",
+          Requirements.SITE_WRITES_TO_CHANGE);
+    }
+    table.add(
+        "space of 3 versions / one",
+        (double) week.keptBytes() / first.keptBytes(),
+        "x",
+        Requirements.THREE_VERSIONS_TO_ONE);
     table.add("floor: CPU time to read and hash the data once", floor, "s");
     table.toTime(RELEASE, WeeklyPeer.RESTIC.label(), Optional.of(Requirements.WEEK_TO_RESTIC));
     table.toTime(RELEASE, WeeklyPeer.RSYNC.label(), Optional.empty());
@@ -247,13 +315,7 @@ record LargeVersionBenchmark(
 
   private Version largerDisk(TwoSites sites, LargeDisk disk, Version realWeek)
       throws IOException, InterruptedException {
-    disk.create(1);
-    Version first = release(sites, disk, FIRST);
-    report(first, table(first, List.of()));
-    disk.update(2);
-    release(sites, disk, SECOND);
-    disk.update(3);
-    Version week = release(sites, disk, WEEK);
+    Version week = threeWeeks(sites, disk);
     ResultGroupBuilder table = table(week, List.of());
     table.add(
         "%d times the data / the real disk".formatted(disk.copies()),
@@ -266,13 +328,17 @@ record LargeVersionBenchmark(
 
   private Version release(TwoSites sites, LargeDisk disk, String name)
       throws IOException, InterruptedException {
-    long dataBytes = disk.dataBytes();
+    return release(sites, disk, name, disk.dataBytes(), disk.toQcow2());
+  }
+
+  private Version release(TwoSites sites, LargeDisk disk, String name, long dataBytes, Path file)
+      throws IOException, InterruptedException {
     String content = disk.copies() == 1 ? "real files" : "real files and scrambled copies of them";
     String title = "%s of %s, %s".formatted(QuantityFormat.bytes(dataBytes), content, name);
     progress.accept(title + ": importing");
-    StepCost cost = sites.release(disk.toQcow2());
+    StepCost cost = sites.release(file);
     progress.accept(title + ": " + cost.line());
-    return new Version(title, dataBytes, cost);
+    return new Version(title, dataBytes, cost, sites.bytesOfAllVersions());
   }
 
   private StepCost follow(TwoSites sites, Version version)

@@ -87,13 +87,13 @@ final class Requirements {
   static final double TO_EARLIER_TRAFFIC = 1.05;
 
   /** Time to the release of a large disk's updates, divided by that of restic's backup and copy. */
-  static final double WEEK_TO_RESTIC = 1.2;
+  static final double WEEK_TO_RESTIC = 0.5;
 
   /**
    * The same up to the host's disk over the limited link, divided by the time with restic's
    * restore.
    */
-  static final double WEEK_AT_HOST_TO_RESTIC = 0.8;
+  static final double WEEK_AT_HOST_TO_RESTIC = 0.5;
 
   /**
    * Time to the release of a rebuilt disk over the limited link, divided by that of restic's backup
@@ -118,7 +118,27 @@ final class Requirements {
    */
   static final double CLIENT_WEEK_TO_FLOOR = 1.3;
 
+  /** Time to the release of the second version, divided by that of the third. */
+  static final double SECOND_TO_THIRD = 1.2;
+
+  /** Bytes that a site writes in a week, divided by the bytes of the changed blocks. */
+  static final double SITE_WRITES_TO_CHANGE = 1.5;
+
+  /** Space of 3 weekly versions, divided by that of one. */
+  static final double THREE_VERSIONS_TO_ONE = 1.25;
+
+  /** Space of 12 weekly versions, divided by that of one. */
+  static final double TWELVE_VERSIONS_TO_ONE = 1.6;
+
   private Requirements() {}
+
+  /**
+   * The agents' CPU time for the same change in this many times the data, divided by that for the
+   * smaller disk: 2 for 10.
+   */
+  static double sameChangeInMoreData(double factor) {
+    return 1 + (factor - 1) / 9;
+  }
 
   /**
    * Time to the release with this many times the data, divided by the smaller disk's: 4.4 for 4.

@@ -41,6 +41,17 @@ public record LargeDisk(Path parts, Path file, long realBytes, int copies) {
     updateCopies(DEBIAN_BYTES);
   }
 
+  /** Changes the file in place for a week after the third. Needs more than Debian alone. */
+  public void replaceFiles(int week) throws IOException, InterruptedException {
+    script("files", week);
+    Directories.syncAll(file);
+  }
+
+  /** Whether the disk has programs of this machine beside Debian. */
+  public boolean hasPrograms() throws IOException {
+    return copyBytes() > DEBIAN_BYTES;
+  }
+
   /** Replaces the file with one new file system that has the real files of week 3. */
   public void rebuild() throws IOException, InterruptedException {
     script("rebuilt", realBytes >> 20);
@@ -52,10 +63,12 @@ public record LargeDisk(Path parts, Path file, long realBytes, int copies) {
     return DiskBlocks.dataBytes(file);
   }
 
-  /** The size of the blocks that week 3 changes. */
-  public long changedBytes() throws IOException {
+  /** The size of the blocks that week 2 or 3 changes. */
+  public long changedBytes(int week) throws IOException {
     return copies
-        * DiskBlocks.changedBytes(parts.resolve("week-2.raw"), parts.resolve("week-3.raw"));
+        * DiskBlocks.changedBytes(
+            parts.resolve("week-%d.raw".formatted(week - 1)),
+            parts.resolve("week-%d.raw".formatted(week)));
   }
 
   /** The number of packages that week 3 updates. */

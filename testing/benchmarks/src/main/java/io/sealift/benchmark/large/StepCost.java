@@ -20,7 +20,16 @@ public record StepCost(
   private static final double GIB = 1 << 30;
 
   public double cpuSeconds(String role) {
-    return Objects.requireNonNull(roles.get(role), role).cpuSeconds();
+    return usage(role).cpuSeconds();
+  }
+
+  public Usage usage(String role) {
+    return Objects.requireNonNull(roles.get(role), role);
+  }
+
+  /** Returns the CPU time of both sites' agents. */
+  public double agentsCpuSeconds() {
+    return cpuSeconds(TwoSites.OFFICE) + cpuSeconds(TwoSites.BRANCH);
   }
 
   /** Returns the time, the CPU time of all roles, and the traffic. */

@@ -30,7 +30,7 @@ import java.util.stream.Stream;
 public final class TwoSites implements AutoCloseable {
   public static final String CLIENT = "client";
   public static final String BRANCH = "branch";
-  private static final String OFFICE = "head office's agent";
+  public static final String OFFICE = "head office's agent";
   private static final String CONTROL = "Kafka and coordinator";
 
   private static final String IMPORT = "image import --name web --region north --wait --timeout 1h";
@@ -63,6 +63,8 @@ public final class TwoSites implements AutoCloseable {
   private final Site office = new Site("north", new NetworkHost());
   private final Site branch = new Site("shop", new NetworkHost());
   private final Map<String, List<Process>> servers = new LinkedHashMap<>();
+
+  private final StoredFiles branchFiles = new StoredFiles();
 
   private boolean hasRule;
 
@@ -269,6 +271,7 @@ public final class TwoSites implements AutoCloseable {
         "the deletion of the previous version",
         () -> versionsAt(office) == 1 && versionsAt(branch) == 1);
     await("idle agents", this::areAgentsIdle);
+    branchFiles.addFrom(snapshots(branch));
 
     Map<String, Usage> roles = new LinkedHashMap<>();
     roles.put(role, command);
@@ -299,7 +302,16 @@ public final class TwoSites implements AutoCloseable {
   }
 
   private int versionsAt(Site site) throws IOException {
-    return Directories.list(directory.resolve(site.region()).resolve("store/snapshots")).size();
+    return Directories.list(snapshots(site)).size();
+  }
+
+  private Path snapshots(Site site) {
+    return directory.resolve(site.region()).resolve("store/snapshots");
+  }
+
+  /** Returns the space that the branch would need to keep all versions released so far. */
+  public long bytesOfAllVersions() {
+    return branchFiles.bytes();
   }
 
   private boolean areAgentsIdle() throws InterruptedException {

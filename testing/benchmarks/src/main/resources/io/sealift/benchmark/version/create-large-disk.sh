@@ -4,6 +4,7 @@
 # usage: create-large-disk.sh parts MIB            creates the parts for a disk with at least this much data
 #        create-large-disk.sh programs MIB DISK    creates DISK with an empty first GiB
 #        create-large-disk.sh week 1|2|3 DISK      replaces the first GiB of DISK
+#        create-large-disk.sh files WEEK DISK      replaces 30 files after the first GiB of DISK, in place
 #        create-large-disk.sh rebuilt MIB DISK     creates DISK as one new file system with all files of week 3
 set -euo pipefail
 export PATH=$PATH:/usr/sbin:/sbin LC_ALL=C DEBIAN_FRONTEND=noninteractive
@@ -83,6 +84,17 @@ programs() {
 week() {
   fallocate --punch-hole --length 1G "$2"
   dd if="week-$1.raw" of="$2" bs=512K conv=sparse,notrunc status=none
+}
+
+# Each file gets a new first line and a new place, as in an update. The week decides which files these are.
+files() {
+  mount -o loop,noatime,noinit_itable,offset=$((1 << 30)) "$2" mounted
+  find mounted -type f -size -8M | sort | awk -v week="$1" 'BEGIN { srand(week) } { print rand(), $0 }' | sort -g |
+    sed -n '1,30s/^[^ ]* //p' | while IFS= read -r file; do
+    cat <(echo "$1") "$file" >"$file.new"
+    mv "$file.new" "$file"
+  done
+  umount mounted
 }
 
 rebuilt() {
