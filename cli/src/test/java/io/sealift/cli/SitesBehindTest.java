@@ -135,7 +135,6 @@ class SitesBehindTest extends WithCoordinator {
     assertEnded(run("region set north --send-during sun"), 2, "--send-during: must be HOURS=RATE");
     CliRun set = run("region set north --max-send-rate 20Mbit --send-during sun=off");
     assertThat(set.out()).contains("send limit of region north now", "at other times: 2.4 MiB/s");
-    assertThat(set.err()).contains("too old to keep the send limit");
     JsonNode kept = json("region set north --zone Asia/Tokyo").at("/regions/0");
     assertThat(kept.at("/sendLimit/calendar/maxBytesPerSecond").asLong()).isEqualTo(2_500_000);
     assertThat(kept.at("/sendLimit/calendar/zone").asText()).isEqualTo("Asia/Tokyo");

@@ -59,6 +59,7 @@ class RuntimeRulesTest {
           "AgentEnvironment",
           "SystemEnvironment",
           "KeyRingLocator",
+          "ImageFollowUpdater",
           // Kafka's and Vault's real clients.
           "BrokerClients",
           "KafkaTaskQueue",
@@ -69,6 +70,9 @@ class RuntimeRulesTest {
           "CertificateMonitor",
           "HttpWebhookTransport",
           "KeyCheckClient",
+          // The loop of the real "image follow". Simulated hosts have their own.
+          "CachedSiteCatalog",
+          "FollowWatcher",
           // The programs of real hypervisors.
           "GlanceImport",
           "IncusPlatform",
