@@ -117,7 +117,8 @@ class NewerSnapshotTest {
     // The target keeps this grant, so it gets as far as with a newer source.
     String grant = cluster.grantTicket(plan.source().orElseThrow(), south);
     PreparedSnapshot prepared = cluster.prepare(south, KeyReference.DEFAULT, plan, List.of(grant));
-    Manifest manifest = rewrite("\"needsRelease\":\"0.4.0\"", "\"needsRelease\":\"99.0.0\",\"packs\":[]");
+    Manifest manifest =
+        rewrite("\"needsRelease\":\"0.4.0\"", "\"needsRelease\":\"99.0.0\",\"packs\":[]");
 
     assertWaits(south.run(cluster.copyTask(south, plan, prepared, manifest.segments().get(0))));
     assertThat(cluster.download(north, ID, 0).statusCode()).isEqualTo(426);

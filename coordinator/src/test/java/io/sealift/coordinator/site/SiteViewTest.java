@@ -417,14 +417,14 @@ class SiteViewTest {
   }
 
   @Test
-  void aSiteThatReportsNoMissingPagesGetsAllPagesAgainAndAgainLater() {
-    int whole = publish().size();
+  void aSiteThatConfirmsNoViewGetsItsHeadAgainAndAgainLater() {
+    publish();
     List<Integer> resentAfter = new ArrayList<>();
     for (int second = 0; second < 40; second++) {
       agentRuns();
       List<SiteMessage> again = step();
       if (!again.isEmpty()) {
-        assertThat(again).hasSize(whole);
+        assertThat(again).singleElement().isInstanceOf(ViewHead.class);
         resentAfter.add(second);
       }
       cluster.now = cluster.now.plusSeconds(1);

@@ -115,7 +115,9 @@ final class SegmentFormat {
 
   /** Returns the header that a file with this start must have. */
   static byte[] expectedHeader(SealContext context, int segment, byte[] start) {
-    return hasOneKey(start) ? header(context, segment, ONE_KEY_VERSION, 0) : header(context, segment, isOverlay(start));
+    return hasOneKey(start)
+        ? header(context, segment, ONE_KEY_VERSION, 0)
+        : header(context, segment, isOverlay(start));
   }
 
   private static byte[] header(SealContext context, int segment, byte version, int flags) {
@@ -125,10 +127,10 @@ final class SegmentFormat {
     out.putInt(segment);
     out.putInt(context.geometry().blocksIn(segment));
     out.putInt(0);
- if (version == ONE_KEY_VERSION) {
- putSealId(out, context.sealId());
- }
- return out.array();
+    if (version == ONE_KEY_VERSION) {
+      putSealId(out, context.sealId());
+    }
+    return out.array();
   }
 
   static void putSealId(ByteBuffer out, SealId sealId) {

@@ -145,7 +145,8 @@ public final class OlderFiles implements AutoCloseable {
    */
   private static boolean isWorthSharing(
       BlockSet shared, BlockHashes hashes, SegmentHead head, SegmentReceipt.File base) {
-    long overhead = (long) SegmentEncryptor.headLength(shared.geometry(), shared.segment())
+    long overhead =
+        (long) SegmentEncryptor.headLength(shared.geometry(), shared.segment())
             + shared.geometry().blockSizeBytes();
     return 2 * shared.count() >= hashes.blocks().count()
         && 2 * head.storedLength(shared) >= base.bytes() - overhead;

@@ -36,8 +36,7 @@ public class SealingBenchmark {
   private static final int BLOCKS = 128;
   private final SnapshotGeometry geometry =
       new SnapshotGeometry((long) BLOCK * BLOCKS, BLOCK, BLOCK * BLOCKS);
-  private final SealContext content =
-      new SealContext(new SealId(SealId.PREFIX + "jmh"), geometry);
+  private final SealContext content = new SealContext(new SealId(SealId.PREFIX + "jmh"), geometry);
   private final SecureRandom random = new SecureRandom();
   private final DataKey key = DataKey.generate(random);
   private final byte[] plain = new byte[BLOCK];
@@ -89,7 +88,8 @@ public class SealingBenchmark {
   private byte[] sealSegment() {
     byte[] salt = new byte[32];
     random.nextBytes(salt);
-    try (SegmentEncryptor sealer = new SegmentEncryptor(key, content, hashes, salt, Optional.empty())) {
+    try (SegmentEncryptor sealer =
+        new SegmentEncryptor(key, content, hashes, salt, Optional.empty())) {
       for (int block = 0; block < BLOCKS; block++) {
         sealer.seal(block, plain, BLOCK, sealed);
       }
