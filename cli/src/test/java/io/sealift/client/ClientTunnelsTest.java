@@ -45,9 +45,12 @@ class ClientTunnelsTest {
 
   @Test
   void onlyAnOfferedTunnelIsTriedAndItComesLast() {
-    assertThat(control(API, true).routes()).map(DialRoute::isDirect).containsExactly(true, false);
+    assertThat(control(API, true).routes())
+        .as("the agent's address, loopback, and the tunnel")
+        .map(DialRoute::isDirect)
+        .containsExactly(true, true, false);
     assertThat(control(API, false).routes()).hasSize(1);
-    assertThat(control("http://127.0.0.1:1", true).routes()).hasSize(1);
+    assertThat(control("http://127.0.0.1:1", true).routes()).allMatch(DialRoute::isDirect);
   }
 
   @Test

@@ -231,7 +231,7 @@ public final class ResourceDetailFormatter {
   private ResourceDetailFormatter add(String label, Object value) {
     if (value instanceof Optional<?> optional) {
       optional.ifPresent(presentValue -> add(label, presentValue));
-    } else if (!value.equals("")) {
+    } else if (!value.equals("") && !value.equals(false)) {
       values.put(label, value);
     }
     return this;

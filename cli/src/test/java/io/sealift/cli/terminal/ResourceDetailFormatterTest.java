@@ -52,6 +52,7 @@ class ResourceDetailFormatterTest extends WithCoordinator {
             "  - Snapshot id  s-ID",
             "    Disk size    1.0 MiB",
             "    Stored       16.4 KiB",
+            "    Added        16.4 KiB",
             "    Disk digest  sld1-HEX");
   }
 
