@@ -171,7 +171,7 @@ class ApiClientTest {
   void aStalledHandshakeEndsTheFirstCall() throws IOException {
     try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       assertNoCoordinatorAt(
-          URI.create("https://[::ffff:127.0.0.1]:%d/".formatted(silent.getLocalPort())),
+          URI.create("https://0.0.0.0:%d/".formatted(silent.getLocalPort())),
           "the connection timed out");
     }
   }
