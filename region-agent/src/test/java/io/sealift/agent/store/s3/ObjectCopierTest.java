@@ -136,7 +136,7 @@ class ObjectCopierTest {
   }
 
   @Test
-  @Tag("measurement")
+  @Tag("gate")
   void aCopyThatTakesTooLongIsGivenUpBeforeItsAttemptCountsAsHung() {
     assertThat(
             assertTimeout(
